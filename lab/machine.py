@@ -43,8 +43,8 @@ class Processor:
 
 
 PROCESSORS: Mapping[str, Processor] = {
-    # Page tables with five levels would make the emulation slower.
-    MACHINE: Processor("amd64", "qemu-system-x86", "qemu-system-x86_64", ("-machine", "q35", "-cpu", "max,la57=off"), console="ttyS0"),
+    # Page tables with five levels would make the emulation slower. With erms, programs would copy memory byte by byte.
+    MACHINE: Processor("amd64", "qemu-system-x86", "qemu-system-x86_64", ("-machine", "q35", "-cpu", "max,la57=off,erms=off"), console="ttyS0"),
     ARM64_MACHINE: Processor(
         "arm64",
         "qemu-system-arm",
@@ -111,7 +111,8 @@ trap 'echo system_powerdown >&3' TERM
 if [ "$1" = "qemu-system-$(uname -m)" ] && grep -qwE 'vmx|svm' /proc/cpuinfo; then set -- "$@" -accel kvm; fi
 # An emulated clock chip and the defences against speculative execution would take much of the time of an emulated processor.
 # So would precise timers, because programs in Go often sleep for microseconds.
-kernel_options="root=/dev/vda ro console=$console net.ifnames=0 tsc=reliable highres=off mitigations=off"
+# With random addresses, each start of a program takes twice as long under emulation.
+kernel_options="root=/dev/vda ro console=$console net.ifnames=0 tsc=reliable highres=off mitigations=off norandmaps init_on_alloc=0"
 "$@" -accel tcg,thread=multi -smp 2 -m 2048 \
     -kernel /machine/vmlinuz -initrd /machine/initrd.img -append "$kernel_options" \
     -drive file=/disks/root.img,format=raw,if=virtio,cache=unsafe \
