@@ -269,10 +269,9 @@ def observe(params: dict[str, Any]) -> dict[str, Any]:
     """Collect all parts of the fact."""
     digests = _files.Digests().load()
     records = _components_observe.read_records()
-    unrecorded = [name for name in params["services"] if name not in records]
+    unrecorded = _units.running_services([name for name in params["services"] if name not in records])
     components = _components_observe.observe([*records, *unrecorded], records, digests)
-    foreign = {name: components["components"].pop(name) for name in unrecorded if not components["components"][name]["unit"]["inputs"]}
-    unmanaged_services = [name for name, one in foreign.items() if one["unit"]["active"] not in _units.ENDED]
+    unmanaged_services = [name for name in unrecorded if not components["components"][name]["unit"]["inputs"]]
     observation = {
         "platform": _platform(),
         "compressions": _compression.supported(),
@@ -288,7 +287,7 @@ def observe(params: dict[str, Any]) -> dict[str, Any]:
         "space": {path: _files.free_bytes(path) for path in ("/opt", "/var/lib", "/etc")},
         "certificates": _pki_observe.observe_certificates(digests),
         "artifacts": _artifacts_observe.observe_artifacts(),
-        "components": components["components"],
+        "components": {name: one for name, one in components["components"].items() if name not in unmanaged_services},
         "unmanaged_services": unmanaged_services,
         "files": {**components["files"], **_pki_observe.observe_files(digests)},
     }

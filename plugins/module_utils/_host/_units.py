@@ -9,7 +9,7 @@ import contextlib
 import dataclasses
 import json
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
@@ -77,6 +77,18 @@ def unit_states(units: Iterable[str]) -> dict[str, UnitState]:
             restarts=int(properties.get("NRestarts") or 0),
         )
     return states
+
+
+def running_services(names: Sequence[str]) -> list[str]:
+    """The services that have not ended. It takes a third of the time of L(unit_states)."""
+    if not names:
+        return []
+    # The exit code is not 0 if no service is active.
+    done = _host.run(["systemctl", "is-active", *(f"{name}.service" for name in names)], check=False)
+    states = done.out.split()
+    if len(states) != len(names):
+        raise _host.HostError(f"systemctl cannot read the state of services: {done.err.strip()}")
+    return [name for name, state in zip(names, states) if state not in ENDED]
 
 
 def systemctl(*arguments: str, timeout: float = 180.0) -> None:

@@ -50,9 +50,21 @@ def test_unit_states(programs: Callable[[str, str], Path]) -> None:
     assert [state.ended for state in (running, exited, failed, absent)] == [False, False, True, True]
 
 
+def test_running_services(programs: Callable[[str, str], Path]) -> None:
+    programs("systemctl", r"printf 'inactive\nactivating\nfailed\n'; exit 3")
+    assert _units.running_services(["absent", "starting", "crashed"]) == ["starting"]
+
+
+def test_running_services_without_systemd(programs: Callable[[str, str], Path]) -> None:
+    programs("systemctl", "echo 'Failed to connect to bus' >&2; exit 1")
+    with pytest.raises(_host.HostError, match="Failed to connect to bus"):
+        _units.running_services(["etcd"])
+
+
 def test_no_call_of_systemctl_without_units(programs: Callable[[str, str], Path]) -> None:
     called = programs("systemctl", "exit 1")
     assert _units.unit_states([]) == {}
+    assert _units.running_services([]) == []
     assert not called.exists()
 
 
