@@ -1,7 +1,8 @@
 ---
 minor_changes:
   - light_forks - new callback. Worker processes share compiled templates and loaded filters, and collect garbage less often.
-    Python stores the compiled files of collections.
+    Python stores the compiled files of collections. The compiled templates of this collection are kept, too.
+  - light_start - new vars plugin. Ansible reads playbooks faster.
   - host_facts - reads the Node object of its host. If labels and taints are correct, no other module has to run.
   - components - if a changed component exits five times, it is rolled back before systemd stops restarting it.
   - upgrade - copies programs to a fifth of the hosts at a time, and unpacks them at low priority.

@@ -13,6 +13,7 @@ author: quorate.kubernetes contributors (@quorate)
 description:
   - Ansible forks a process for each task on each host. This callback saves about a fifth of the processor time of a run without changes.
   - Each process compiles all templates that it uses. With this callback, it takes those that another process of this run has compiled.
+    Those of this collection are kept for later runs, in C(__pycache__). Those of the inventory are not, because they can contain secrets.
   - Each process searches for the filters that it uses. With this callback, they are loaded before the first process starts.
   - Each run compiles the Python files of all collections. With this callback, Python stores the result next to the files, in C(__pycache__).
   - Garbage collection touches all inherited objects. So memory is copied that could have stayed shared. Most of these processes end before they
@@ -22,6 +23,7 @@ requirements:
   - Enable it, as C(ansible.cfg) of this collection does with C(callbacks_enabled = quorate.kubernetes.light_forks).
 """
 
+import atexit
 import contextlib
 import functools
 import gc
@@ -29,15 +31,17 @@ import hashlib
 import inspect
 import marshal
 import os
+import sys
 import tempfile
 from collections.abc import Callable
 from importlib.machinery import SourceFileLoader
+from importlib.util import cache_from_source
 from pathlib import Path
 from types import CodeType
 from typing import Any
 
 import jinja2
-from ansible import constants
+from ansible import constants, release
 from ansible.plugins import loader
 from ansible.plugins.callback import CallbackBase
 from ansible.utils.collection_loader import _collection_finder
@@ -51,8 +55,13 @@ SETTINGS = tuple(name for name in inspect.signature(jinja2.Environment).paramete
 BACKSLASH = r"{{ '\n' }}"
 """A template that shows how an environment reads backslashes."""
 
-FILTERS = [f"quorate.kubernetes.{path.stem}" for path in (Path(__file__).parents[1] / "filter").glob("[a-z]*.py")]
+COLLECTION = Path(__file__).parents[2]
+
+FILTERS = [f"quorate.kubernetes.{path.stem}" for path in COLLECTION.glob("plugins/filter/[a-z]*.py")]
 """The filters of this collection."""
+
+JINJA_FILTERS = ("first", "int", "join", "length", "list", "string")
+"""Filters of Jinja that most tasks use. Ansible first searches all its own files for them."""
 
 
 def keep_bytecode() -> None:
@@ -73,9 +82,26 @@ def remember_filters() -> None:
     for plugins in (loader.filter_loader, loader.test_loader):
         plugins.get = functools.cache(plugins.get)
     # This also loads the plugins of Ansible itself.
-    for name in FILTERS:
+    for name in (*FILTERS, *JINJA_FILTERS):
         loader.filter_loader.get(name)
     loader.test_loader.get("failed")
+
+
+def lasting_folder() -> str | None:
+    """A folder in C(__pycache__) for these versions of Python, Ansible and Jinja. None if nothing may be written there."""
+    if sys.dont_write_bytecode:
+        return None
+    folder = Path(cache_from_source(__file__)).with_suffix(f".ansible-{release.__version__}.jinja-{jinja2.__version__}")
+    with contextlib.suppress(OSError):
+        folder.mkdir(parents=True, exist_ok=True)
+    return str(folder) if os.access(folder, os.W_OK) else None
+
+
+@functools.cache
+def own_text() -> str:
+    """All roles and playbooks of the collection on one line. A template that is a part of this text has no secret of the inventory."""
+    paths = [path for pattern in ("roles/**/*.yml", "roles/**/*.j2", "playbooks/**/*.yml") for path in COLLECTION.glob(pattern)]
+    return " ".join(word for path in paths for word in path.read_text(encoding="utf-8").split())
 
 
 class CompiledTemplates:
@@ -83,10 +109,12 @@ class CompiledTemplates:
 
     Args:
         folder: where to store them. They can contain secrets of the inventory, so only the user may read the folder.
+        lasting: where to store the templates of the collection itself, for later runs.
     """
 
-    def __init__(self, folder: str) -> None:
+    def __init__(self, folder: str, *, lasting: str | None = None) -> None:
         self._folder = folder
+        self._lasting = lasting
         self._compile = jinja2.Environment.compile
         self._known: dict[str, CodeType] = {}
 
@@ -97,7 +125,10 @@ class CompiledTemplates:
             return self._compile(environment, source, *arguments, **options)
         name = self._name(environment, source)
         if name not in self._known:
-            self._known[name] = self._load(name) or self._store(name, self._compile(environment, source))
+            stored = (_load(os.path.join(folder, name)) for folder in (self._lasting, self._folder) if folder)
+            self._known[name] = next(filter(None, stored), None) or _store(
+                os.path.join(self._folder_for(environment, source), name), self._compile(environment, source)
+            )
         return self._known[name]
 
     def as_method(self) -> Callable[..., Any]:
@@ -115,23 +146,31 @@ class CompiledTemplates:
         backslashes = list(environment.lexer.tokeniter(BACKSLASH, None)) if "\\" in source else []
         return hashlib.sha256(repr((type(environment), settings, backslashes, str(source))).encode()).hexdigest()
 
-    def _load(self, name: str) -> CodeType | None:
-        try:
-            with open(os.path.join(self._folder, name), "rb") as file:
-                code: CodeType = marshal.load(file)  # noqa: S302 - only this run can write to the folder
-                return code
-        except OSError:
-            return None
+    def _folder_for(self, environment: jinja2.Environment, source: str) -> str:
+        # An optimized template can contain the result of a filter, which may differ in the next run.
+        if self._lasting and not environment.optimized and " ".join(source.split()) in own_text():
+            return self._lasting
+        return self._folder
 
-    def _store(self, name: str, code: CodeType) -> CodeType:
-        # Other processes must not read a file that is half written.
-        temporary = os.path.join(self._folder, f"{name}.{os.getpid()}")
-        # Without the file, for example on a full disk, the run is only slower.
-        with contextlib.suppress(OSError):
-            with open(temporary, "wb") as file:
-                marshal.dump(code, file)
-            os.replace(temporary, os.path.join(self._folder, name))
-        return code
+
+def _load(path: str) -> CodeType | None:
+    try:
+        with open(path, "rb") as file:
+            code: CodeType = marshal.load(file)  # noqa: S302 - only the user and the owner of the collection can write these files
+            return code
+    except (OSError, EOFError, ValueError):  # also a file that a power failure has damaged
+        return None
+
+
+def _store(path: str, code: CodeType) -> CodeType:
+    # Other processes must not read a file that is half written.
+    temporary = f"{path}.{os.getpid()}"
+    # Without the file, for example on a full disk, the run is only slower.
+    with contextlib.suppress(OSError):
+        with open(temporary, "wb") as file:
+            marshal.dump(code, file)
+        os.replace(temporary, path)
+    return code
 
 
 class CallbackModule(CallbackBase):
@@ -146,7 +185,9 @@ class CallbackModule(CallbackBase):
         super().__init__(*arguments, **options)
         gc.set_threshold(THRESHOLD, *gc.get_threshold()[1:])
         # Ansible removes this folder at the end of the run.
-        templates = CompiledTemplates(tempfile.mkdtemp(prefix="templates-", dir=constants.DEFAULT_LOCAL_TMP))
+        templates = CompiledTemplates(tempfile.mkdtemp(prefix="templates-", dir=constants.DEFAULT_LOCAL_TMP), lasting=lasting_folder())
         jinja2.Environment.compile = templates.as_method()  # type: ignore[method-assign]
         keep_bytecode()
         remember_filters()
+        # Python would search all objects for garbage, just before the end of the process frees them.
+        atexit.register(gc.freeze)

@@ -29,6 +29,7 @@ def thresholds(monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[int, int, int]
     monkeypatch.setattr(LOADER, "get_code", LOADER.get_code)
     # Only ansible-playbook can load the filters of a collection.
     monkeypatch.setattr(light_forks, "FILTERS", ["ansible.builtin.combine"])
+    monkeypatch.setattr(light_forks, "JINJA_FILTERS", ())
     original = gc.get_threshold()
     yield original
     gc.set_threshold(*original)
@@ -55,7 +56,7 @@ def test_templates_work_as_before() -> None:
         environment.from_string("{{ name ! }}")
 
 
-def shared(folder: Path, monkeypatch: pytest.MonkeyPatch) -> list[str]:
+def shared(folder: Path, monkeypatch: pytest.MonkeyPatch, *, lasting: str | None = None) -> list[str]:
     """Let this process take compiled templates from a folder. Returns the list of templates that it compiles itself."""
     compiled: list[str] = []
     original = light_forks.CompiledTemplates(str(folder))._compile
@@ -65,7 +66,7 @@ def shared(folder: Path, monkeypatch: pytest.MonkeyPatch) -> list[str]:
         return original(environment, source, *arguments, **options)  # type: ignore[call-overload]
 
     monkeypatch.setattr(jinja2.Environment, "compile", compile_template)
-    templates = light_forks.CompiledTemplates(str(folder))
+    templates = light_forks.CompiledTemplates(str(folder), lasting=lasting)
     monkeypatch.setattr(jinja2.Environment, "compile", templates.as_method())
     return compiled
 
@@ -92,6 +93,41 @@ def test_only_the_first_process_compiles_a_template(
         text = jinja2.Environment(autoescape=True, trim_blocks=trim_blocks).from_string(source).render(x=1)
     assert compiled == ([source] if compiles else [])
     assert text == jinja2.Environment(autoescape=True, trim_blocks=trim_blocks).from_string(source).render(x=1)
+
+
+@pytest.mark.parametrize(
+    ("source", "optimized", "kept"),
+    [
+        pytest.param("{{ pki_directory }}", False, True, id="template of a role"),
+        pytest.param("{{ pki_directory }}:password", False, False, id="template of the inventory"),
+        pytest.param("{{ pki_directory }}", True, False, id="optimized template"),
+    ],
+)
+def test_which_templates_are_kept_for_later_runs(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, source: str, *, optimized: bool, kept: bool
+) -> None:
+    for name in ("first", "second"):
+        with monkeypatch.context() as run:
+            compiled = shared(tmp_path / name, run, lasting=str(tmp_path))
+            jinja2.Environment(autoescape=True, optimized=optimized).from_string(source)
+    assert compiled == ([] if kept else [source])
+    assert any(tmp_path.iterdir()) == kept
+
+
+def test_a_stored_template_calls_its_filters_again(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    compiled = shared(tmp_path, monkeypatch)
+    for home in ("/home/first", "/home/second"):
+        monkeypatch.setenv("HOME", home)
+        assert Templar(DataLoader()).template(trust_as_template("{{ '~' | expanduser }}")) == home
+    assert len(compiled) == 1
+
+
+def test_a_damaged_file_is_ignored(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    for _run in range(2):
+        with monkeypatch.context() as run:
+            shared(tmp_path, run)
+            assert jinja2.Environment(autoescape=True).from_string("{{ x }}").render(x=1) == "1"
+        next(tmp_path.iterdir()).write_bytes(b"")
 
 
 def test_templates_work_without_the_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
