@@ -175,26 +175,10 @@
         name: quorate.kubernetes.masters
         tasks_from: plan
 
-    - name: Run the hook before_host
-      ansible.builtin.include_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: hook
-      vars:
-        __cluster_hook: before_host
-        hook_step: restart_api_servers
-
     - name: Restart the API server
       ansible.builtin.import_role:
         name: quorate.kubernetes.masters
         tasks_from: restart_api_server
-
-    - name: Run the hook after_host
-      ansible.builtin.include_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: hook
-      vars:
-        __cluster_hook: after_host
-        hook_step: restart_api_servers
 
 - name: Report the replacements
   hosts: heal_joining

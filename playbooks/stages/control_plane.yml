@@ -29,26 +29,10 @@
   tasks:
     - name: Restart the API server, or report why it failed
       block:
-        - name: Run the hook before_host
-          ansible.builtin.include_role:
-            name: quorate.kubernetes.cluster
-            tasks_from: hook
-          vars:
-            __cluster_hook: before_host
-            hook_step: restart_api_servers
-
         - name: Restart the API server
           ansible.builtin.include_role:
             name: quorate.kubernetes.masters
             tasks_from: restart_api_server
-
-        - name: Run the hook after_host
-          ansible.builtin.include_role:
-            name: quorate.kubernetes.cluster
-            tasks_from: hook
-          vars:
-            __cluster_hook: after_host
-            hook_step: restart_api_servers
       rescue:
         - name: Report the failure
           ansible.builtin.include_role:

@@ -15,6 +15,7 @@ from testinfra.host import Host
 from tests.cluster.api import Api
 from tests.cluster.availability import assert_available
 from tests.cluster.etcd import all_voters, client_urls, cluster_id, configured_endpoints, liveness_checks, member_roles
+from tests.cluster.hooks import hook_calls, write_hooks
 from tests.cluster.hosts import run_command, run_parallel
 from tests.cluster.inventory import inventory_with_groups
 from tests.cluster.lab_command import run_lab_command
@@ -107,6 +108,7 @@ def test_spare_replaces_a_failed_member_despite_a_killed_run(
     addresses: Mapping[str, str],
     etcd_client: ssl.SSLContext,
     etcdctl: Callable[..., str],
+    tmp_path: Path,
 ) -> None:
     old_cluster_id = cluster_id(etcdctl, "e1")
     liveness = liveness_checks(addresses, ["e1", "e2", "e3"], client=etcd_client)
@@ -115,10 +117,11 @@ def test_spare_replaces_a_failed_member_despite_a_killed_run(
         kill_playbook_at("heal", WATCHER_MODE, inventory=inventory, task="Start the learner", line=r"changed: \[e4\]")
         assert "e2" not in member_roles(etcdctl, "e1")
         assert "voter" not in member_roles(etcdctl, "e1").get("e4", "learner")
-        output = wait_until("the resumed replacement", lambda: run_watcher(inventory), within=60)
+        output = wait_until("the resumed replacement", lambda: run_watcher(inventory, write_hooks(tmp_path)), within=60)
     assert "An earlier run was interrupted: e2 is replaced by e4" in output
     assert "etcd is healed: e4 has taken the place of e2" in output
     assert "in the group etcd: remove e2, add e4" in output
+    assert hook_calls(output) == [f"{time}_host restart_api_servers {name}" for name in ("m1", "m2") for time in ("before", "after")]
     assert max(module_counts().values()) <= 12
     # The modules read the facts, wait for the other API server, and change this one.
     assert {name: module_counts()[name] for name in ("m1", "m2")} == {"m1": 3, "m2": 3}
@@ -129,9 +132,9 @@ def test_spare_replaces_a_failed_member_despite_a_killed_run(
     )
 
 
-def run_watcher(inventory: Path) -> str:
+def run_watcher(inventory: Path, *arguments: str) -> str:
     """Run the watcher once. Returns its output if it has replaced a member, otherwise an empty string."""
-    output = assert_ok(run_playbook("heal", WATCHER_MODE, inventory=inventory)).flat_output
+    output = assert_ok(run_playbook("heal", WATCHER_MODE, *arguments, inventory=inventory)).flat_output
     return output if "etcd is healed" in output else ""
 
 
