@@ -23,6 +23,7 @@
     # On nodes, the role workers applies the optional components.
     __etcd_only: "{{ 'node' not in __etcd_self.kinds }}"
     # A dedicated host has no other kinds than its options. It may still run a component of an option that was turned off.
-    __etcd_options: "{{ (__etcd_self.kinds + ansible_facts.host_observation.components | list) | difference(['etcd', 'etcd_spare', 'etcd-snapshot']) }}"
+    __etcd_options: >-
+      {{ (__etcd_self.kinds + ansible_facts.host_observation.components | intersect(cluster_topology.components)) | difference(['etcd', 'etcd_spare']) }}
   changed_when: false
   register: etcd_plan
