@@ -3,35 +3,28 @@
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
   vars: {__cluster_installs: true}
-
 - name: Read the state of the cluster, if versions change
   import_playbook: stages/cluster_state.yml
-
 - name: Check the hosts and versions
   import_playbook: stages/preflight.yml
 
 - name: Run the hook before_run
   import_playbook: stages/hook.yml
   vars: {__cluster_hook: before_run}
-
 - name: Install programs and certificates
   import_playbook: stages/prepare.yml
-
 - name: Plan the changes
   import_playbook: stages/plan.yml
 
 - name: Change etcd
   import_playbook: stages/etcd.yml
-
 - name: Change the control plane
   import_playbook: stages/control_plane.yml
-
 - name: Change the nodes
   import_playbook: stages/nodes.yml
 
 - name: Finish the cluster
   import_playbook: stages/finish.yml
-
 - name: Run the hook after_run
   import_playbook: stages/hook.yml
   vars: {__cluster_hook: after_run}

@@ -4,10 +4,8 @@
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
   vars: {__cluster_installs: true}
-
 - name: Read the state of the cluster
   import_playbook: stages/cluster_state.yml
-
 - name: Check the hosts and versions
   import_playbook: stages/preflight.yml
   vars: {upgrade_minor: true}
@@ -15,43 +13,32 @@
 - name: Run the hook before_run
   import_playbook: stages/hook.yml
   vars: {__cluster_hook: before_run}
-
 - name: Run the hook before_upgrade
   import_playbook: stages/hook.yml
   vars: {__cluster_hook: before_upgrade}
-
 - name: Install programs and certificates
   import_playbook: stages/prepare.yml
-
 - name: Plan the changes
   import_playbook: stages/plan.yml
   vars: {__plan_drains: true}
-
 - name: Save a snapshot of etcd, if anything is restarted
   import_playbook: stages/snapshot.yml
-  vars:
-    # The group exists if the plan restarts anything.
-    __snapshot_needed: "{{ groups.get('rollout', []) | length > 0 }}"
+  vars: {__snapshot_needed: "{{ groups.get('rollout', []) | length > 0 }}"}
 
 - name: Change etcd
   import_playbook: stages/etcd.yml
-
 - name: Change the control plane
   import_playbook: stages/control_plane.yml
-
 - name: Change the nodes
   import_playbook: stages/nodes.yml
 
 - name: Finish the cluster
   import_playbook: stages/finish.yml
-
 - name: Report what was restarted
   import_playbook: stages/summary.yml
-
 - name: Run the hook after_upgrade
   import_playbook: stages/hook.yml
   vars: {__cluster_hook: after_upgrade}
-
 - name: Run the hook after_run
   import_playbook: stages/hook.yml
   vars: {__cluster_hook: after_run}
