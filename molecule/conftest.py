@@ -16,7 +16,7 @@ import testinfra
 import yaml
 from testinfra.host import Host
 
-from lab import paths, platform
+from lab import paths, platform, versions
 from tests.cluster.api import Api, connect
 from tests.cluster.etcd import operator_context
 from tests.cluster.hosts import run_command
@@ -125,12 +125,13 @@ def etcd_client(hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str
 
 @pytest.fixture(scope="session")
 def find_program() -> Callable[..., Path]:
-    """A function that returns a program of a package in the cache, in the version that was built last. By default, it is one for this machine."""
+    """A function that returns a program of a package in the cache, in the default version of the lab. By default, it is one for this machine."""
+    default_versions = dict(versions.packages_to_build({}))
 
     def find(package: str, name: str, architecture: str = platform.architecture()) -> Path:
-        found = sorted((paths.cache().artifacts / package).glob(f"*/{architecture}/{name}"), key=lambda path: path.stat().st_mtime)
-        assert found, f"there is no {name} for {architecture} in the cache: run make binaries"
-        return found[-1]
+        path = paths.cache().artifacts / package / default_versions[package] / architecture / name
+        assert path.exists(), f"{path} does not exist: run make tested-binaries"
+        return path
 
     return find
 
