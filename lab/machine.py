@@ -44,7 +44,9 @@ class Processor:
 
 PROCESSORS: Mapping[str, Processor] = {
     # Page tables with five levels would make the emulation slower. With erms, programs would copy memory byte by byte.
-    MACHINE: Processor("amd64", "qemu-system-x86", "qemu-system-x86_64", ("-machine", "q35", "-cpu", "max,la57=off,erms=off"), console="ttyS0"),
+    MACHINE: Processor(
+        "amd64", "qemu-system-x86", "qemu-system-x86_64", ("-machine", "q35", "-cpu", "max,la57=off,erms=off"), console="ttyS0"
+    ),
     ARM64_MACHINE: Processor(
         "arm64",
         "qemu-system-arm",

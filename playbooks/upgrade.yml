@@ -23,7 +23,7 @@
   vars: {__plan_drains: true}
 - name: Save a snapshot of etcd, if anything is restarted
   import_playbook: stages/snapshot.yml
-  vars: {__snapshot_needed: "{{ groups.get('rollout', []) | length > 0 }}"}
+  vars: {__snapshot_needed: "{{ groups.get('rollout', []) | length > 0 }}"}  # the hosts that the plan restarts
 
 - name: Change etcd
   import_playbook: stages/etcd.yml

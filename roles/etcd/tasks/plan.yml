@@ -24,6 +24,7 @@
     __etcd_only: "{{ 'node' not in __etcd_self.kinds }}"
     # A dedicated host has no other kinds than its options. It may still run a component of an option that was turned off.
     __etcd_options: >-
-      {{ (__etcd_self.kinds + ansible_facts.host_observation.components | intersect(cluster_topology.components)) | difference(['etcd', 'etcd_spare']) }}
+      {{ (__etcd_self.kinds + ansible_facts.host_observation.components | select('in', cluster_topology.components) | list) |
+      reject('in', ['etcd', 'etcd_spare']) | list }}
   changed_when: false
   register: etcd_plan
