@@ -12,6 +12,7 @@ from typing import Any
 import pytest
 from testinfra.host import Host
 
+from lab.inventory import MACHINE
 from tests.cluster.hosts import run_parallel
 from tests.cluster.lab_command import ROOT
 from tests.cluster.secrets import TEST_SECRET, control_node_secrets, host_secrets, search_files, search_patterns
@@ -22,6 +23,8 @@ EXPECTED = "expected string"
 # the control node adds quotes.
 SHELLS = ["/bin/sh -c /usr/bin/python3 && sleep 0", "/bin/sh -c echo BECOME-SUCCESS"]
 EXPECTED_STRINGS = dict.fromkeys(["Journal started", "SSH: EXEC", *SHELLS], EXPECTED)
+# The processes of virtual machines cannot be seen from outside. Without containers, the list has only the commands that SSH sends to them.
+EXPECTED_WITHOUT_CONTAINERS = {"/bin/sh -c 'sudo -H -S": EXPECTED}
 
 # Returns the places and names of secrets in files of this machine, or in all logs of a host.
 Search = Callable[..., set[tuple[str, str]]]
@@ -36,6 +39,8 @@ def search(inventory: Path, hosts: Mapping[str, Host], variables: Mapping[str, M
     on_control_node = control_node_secrets(inventory, passphrase=passphrases.get("pki_passphrase", ""))
     secrets = {**host_secrets(hosts), **on_control_node, **passphrases, "the secret of the tests": TEST_SECRET}
     names = search_patterns(secrets) | EXPECTED_STRINGS
+    if all(values.get("lab_kind") == MACHINE for values in variables.values()):
+        names |= EXPECTED_WITHOUT_CONTAINERS
     return lambda *places, address=None: search_files(names, *places, address=address)
 
 
