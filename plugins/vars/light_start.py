@@ -41,5 +41,5 @@ class VarsModule(BaseVarsPlugin):
         super().__init__()
         share_strings()
 
-    def get_vars(self, loader: Any, path: str, entities: Any) -> dict[str, Any]:
+    def get_vars(self, _loader: Any, _path: str, _entities: Any) -> dict[str, Any]:
         return {}
