@@ -29,7 +29,7 @@ class Response:
 
 
 class Api:
-    """One API server or load balancer. Each request opens a new connection."""
+    """One API server or load balancer. Each request opens a new connection, unless it is given one."""
 
     def __init__(self, *, server: str, context: ssl.SSLContext, timeout: float = 20) -> None:
         self._address = urllib.parse.urlsplit(server)
@@ -48,6 +48,10 @@ class Api:
         """The same client certificate for another server URL."""
         return Api(server=server, context=self._context, timeout=timeout)
 
+    def connection(self, *, timeout: float | None = None) -> http.client.HTTPSConnection:
+        """A connection for several requests. If it is closed, the next request opens it."""
+        return http.client.HTTPSConnection(self.host, self.port, context=self._context, timeout=timeout or self._timeout)
+
     def request(
         self,
         path: str,
@@ -57,23 +61,25 @@ class Api:
         body: Any = None,
         timeout: float | None = None,
         headers: Mapping[str, str] | None = None,
+        connection: http.client.HTTPSConnection | None = None,
     ) -> Response:
         """Send a request and return the response, whatever its status. Raises OSError if there is none."""
         target = path if not query else f"{path}?{urllib.parse.urlencode(query)}"
-        connection = http.client.HTTPSConnection(self.host, self.port, context=self._context, timeout=timeout or self._timeout)
+        used = connection or self.connection(timeout=timeout)
         try:
-            connection.request(
+            used.request(
                 method,
                 target,
                 body=body if body is None else json.dumps(body),
                 headers={"Content-Type": "application/json", **(headers or {})},
             )
-            response = connection.getresponse()
+            response = used.getresponse()
             return Response(status=response.status, text=response.read().decode("utf-8", "replace"))
         except http.client.HTTPException as error:
             raise ConnectionError(f"{method} {target}: {error!r}") from error
         finally:
-            connection.close()
+            if connection is None:
+                used.close()
 
     def get(self, path: str, *, query: Mapping[str, str] | None = None) -> Any:
         """GET a path and return the decoded body. Any status other than 200 fails the test."""

@@ -35,6 +35,7 @@ def run_probes(
     reads: float = 5,
     writes: float = 2,
     retry_seconds: float = 0,
+    keep_seconds: float = 0,
 ) -> Iterator[dict[str, ProbeProcess]]:
     """Read and write through the load balancer of each host during the block. Yields the probes by host name."""
     with contextlib.ExitStack() as tunnels:
@@ -46,6 +47,7 @@ def run_probes(
                 reads=reads,
                 writes=writes,
                 retry_seconds=retry_seconds,
+                keep_seconds=keep_seconds,
             )
             for name, port in ports.items()
         }

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from multiprocessing.connection import Connection
 from types import TracebackType
-from typing import Self
+from typing import Any, Self
 
 from .api import Api
 from .background import BackgroundThreads
@@ -66,7 +66,9 @@ class Probe(BackgroundThreads):
         result: the outcome so far.
     """
 
-    def __init__(self, *, api: Api, name: str, reads: float = 5, writes: float = 2, retry_seconds: float = 0) -> None:
+    def __init__(
+        self, *, api: Api, name: str, reads: float = 5, writes: float = 2, retry_seconds: float = 0, keep_seconds: float = 0
+    ) -> None:
         """Create the probe. The requests start with the `with` block.
 
         Args:
@@ -76,16 +78,20 @@ class Probe(BackgroundThreads):
             writes: writes per second.
             retry_seconds: how long to repeat a request after the first retry. After a power cut, load balancers need a
                 second to notice it, and etcd needs one or two to elect a leader.
+            keep_seconds: how long reads share a connection. Each write and each retry opens a new one.
         """
         super().__init__()
         self.api = api
         self._retry_seconds = retry_seconds
+        self._keep_seconds = keep_seconds
         self._tag = f"{name}-{time.time_ns()}"
         self._threads = [
             threading.Thread(target=self._repeat, args=(self._read, 1 / reads), daemon=True),
             threading.Thread(target=self._repeat, args=(self._write, 1 / writes), daemon=True),
         ]
         self._last_write = 0.0
+        self._read_connection = api.connection()
+        self._read_connection_ends = 0.0
         self.result = ProbeResult()
 
     def find_lost_writes(self) -> None:
@@ -118,7 +124,12 @@ class Probe(BackgroundThreads):
             due = max(due + every, time.monotonic())
 
     def _read(self, number: int) -> str:
-        problem = self._request("GET", CONFIG_MAPS, accepted={200}, query={"limit": "1"})
+        if time.monotonic() >= self._read_connection_ends:
+            self._read_connection.close()
+            self._read_connection_ends = time.monotonic() + self._keep_seconds
+        problem = self._request("GET", CONFIG_MAPS, accepted={200}, query={"limit": "1"}, connection=self._read_connection)
+        if problem or not self._keep_seconds:
+            self._read_connection.close()
         self.result.reads += not problem
         return problem and f"read {number}: {problem}"
 
@@ -139,10 +150,10 @@ class Probe(BackgroundThreads):
             self.result.longest_gap_end = time.strftime("%H:%M:%S")
         self._last_write = now
 
-    def _request(self, method: str, path: str, *, accepted: set[int], query: dict[str, str] | None = None, body: object = None) -> str:
+    def _request(self, method: str, path: str, *, accepted: set[int], **options: Any) -> str:
         started = time.monotonic()
         try:
-            response = self.api.request(path, method=method, query=query, body=body)
+            response = self.api.request(path, method=method, **options)
         except OSError as error:
             return f"{error!r} after {time.monotonic() - started:.1f} s at {time.strftime('%H:%M:%S')}"
         return "" if response.status in accepted else f"{response.status} {response.text[:600]} at {time.strftime('%H:%M:%S')}"
@@ -156,12 +167,16 @@ class ProbeProcess:
         result: the outcome at the last call of `fetch_result`. It is complete after the `with` block.
     """
 
-    def __init__(self, *, api: Api, name: str, reads: float = 5, writes: float = 2, retry_seconds: float = 0) -> None:
+    def __init__(
+        self, *, api: Api, name: str, reads: float = 5, writes: float = 2, retry_seconds: float = 0, keep_seconds: float = 0
+    ) -> None:
         """Create the probe; see Probe for the arguments."""
         self.api = api
         self.result = ProbeResult()
         # The process creates the probe, because threads do not survive a fork. It inherits the TLS context, which cannot be pickled.
-        create_probe = functools.partial(Probe, api=api, name=name, reads=reads, writes=writes, retry_seconds=retry_seconds)
+        create_probe = functools.partial(
+            Probe, api=api, name=name, reads=reads, writes=writes, retry_seconds=retry_seconds, keep_seconds=keep_seconds
+        )
         context = multiprocessing.get_context("fork")
         self._connection, child_end = context.Pipe()
         self._process = context.Process(target=_run_probe, args=(create_probe, child_end, self._connection), daemon=True)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import io
 import json
 import time
 from typing import Any
@@ -27,6 +28,9 @@ class FakeServer:
         self._third_write_seconds = third_write_seconds
         self._max_requests = max_requests
         self._request_count = 0
+
+    def connection(self) -> io.BytesIO:
+        return io.BytesIO()
 
     def request(self, _path: str, *, method: str = "GET", body: Any = None, **_options: Any) -> Response:
         self._request_count += 1
