@@ -231,3 +231,9 @@ def _ssh_listens(address: str) -> bool:
 def _ensure_network(name: str, subnet: str) -> None:
     if run(as_root(["podman", "network", "exists", name]), check=False).returncode != 0:
         podman("network", "create", "--disable-dns", "--subnet", subnet, "--label", f"{LABEL}=network", name)
+
+
+def give_priority_of_hosts(pid: int) -> None:
+    """Let a process of this machine share the processor time of the hosts. Otherwise it hardly runs while they are busy. See CPU_SHARES."""
+    if CPU_SHARES.exists():
+        run(as_root(["sh", "-c", f"echo {pid} > {CPU_SHARES.with_name('cgroup.procs')}"]))

@@ -7,6 +7,8 @@ import math
 from collections.abc import Callable, Iterator, Mapping
 from types import MappingProxyType
 
+from lab import podman
+
 from . import tls
 from .api import Api
 from .monitor import AvailabilityMonitor, HealthCheck
@@ -54,6 +56,8 @@ def run_probes(
         with contextlib.ExitStack() as running:
             for probe in probes.values():
                 running.enter_context(probe)
+                # If it had to wait for a processor, that would look like a gap.
+                podman.give_priority_of_hosts(probe.pid)
             wait_until(
                 "the first reads and writes",
                 lambda: all(probe.fetch_result().reads and probe.result.acknowledged_writes for probe in probes.values()),

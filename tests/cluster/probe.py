@@ -181,6 +181,11 @@ class ProbeProcess:
         self._connection, child_end = context.Pipe()
         self._process = context.Process(target=_run_probe, args=(create_probe, child_end, self._connection), daemon=True)
 
+    @property
+    def pid(self) -> int:
+        assert self._process.pid, "the probe does not run"
+        return self._process.pid
+
     def fetch_result(self) -> ProbeResult:
         """Get the outcome so far from the process."""
         self._connection.send("result")

@@ -8,7 +8,7 @@ import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
-from lab import paths
+from lab import paths, podman
 
 from .wait import wait_until
 
@@ -48,6 +48,7 @@ def forward_port(address: str, *, port: int) -> Iterator[int]:
     ) as tunnel:
         try:
             wait_until(f"a tunnel to {address}", lambda: is_listening(local), within=60)
+            podman.give_priority_of_hosts(tunnel.pid)
             yield local
         finally:
             tunnel.terminate()
