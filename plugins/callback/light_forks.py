@@ -100,7 +100,9 @@ def lasting_folder() -> str | None:
 @functools.cache
 def own_text() -> str:
     """All roles and playbooks of the collection on one line. A template that is a part of this text has no secret of the inventory."""
-    paths = [path for pattern in ("roles/**/*.yml", "roles/**/*.j2", "playbooks/**/*.yml") for path in COLLECTION.glob(pattern)]
+    # No hidden files, because those of editors may be unreadable.
+    patterns = ("roles/**/[!.]*.yml", "roles/**/[!.]*.j2", "playbooks/**/[!.]*.yml")
+    paths = [path for pattern in patterns for path in COLLECTION.glob(pattern)]
     return " ".join(word for path in paths for word in path.read_text(encoding="utf-8").split())
 
 
