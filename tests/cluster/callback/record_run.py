@@ -85,7 +85,10 @@ class CallbackModule(CallbackBase):
         display.logger = logging.getLogger("quorate.output")
         display.logger.setLevel(logging.INFO)
         display.logger.propagate = False
-        display.logger.addHandler(logging.FileHandler(folder / "output.log", encoding="utf-8"))
+        handler = logging.FileHandler(folder / "output.log", encoding="utf-8")
+        # The times show which task is slow, and match the journals of the hosts.
+        handler.setFormatter(logging.Formatter("%(asctime)s %(message)s"))
+        display.logger.addHandler(handler)
         self._display.log_verbosity = VERBOSITY
         ProcessList(folder / "processes.txt").start()
 
