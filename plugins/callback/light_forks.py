@@ -16,11 +16,26 @@ description:
     Those of this collection are kept for later runs, in C(__pycache__). Those of the inventory are not, because they can contain secrets.
   - Each process searches for the filters that it uses. With this callback, they are loaded before the first process starts.
   - Each run compiles the Python files of all collections. With this callback, Python stores the result next to the files, in C(__pycache__).
+  - Each run packs the modules that it sends. With this callback and ansible-core 2.19 or later, those of this collection are kept in C(__pycache__).
   - Garbage collection touches all inherited objects. So memory is copied that could have stayed shared. Most of these processes end before they
     have any garbage, so this callback makes the collection a hundred times less frequent.
   - It does not change any result.
 requirements:
   - Enable it, as C(ansible.cfg) of this collection does with C(callbacks_enabled = quorate.kubernetes.light_forks).
+options:
+  send_bytecode:
+    description:
+      - Also send the modules of this collection in compiled form, so that a host need not compile them for each task.
+      - It helps if the hosts are slow and the network is fast. A module then has about 700 kB instead of 240 kB.
+      - A host with another minor version of Python than the control node ignores the compiled form.
+      - It needs ansible-core 2.19 or later, and that Python may write to C(__pycache__) of the collection.
+    type: bool
+    default: false
+    ini:
+      - section: callback_light_forks
+        key: send_bytecode
+    env:
+      - name: QUORATE_SEND_BYTECODE
 """
 
 import atexit
@@ -45,6 +60,8 @@ from ansible import constants, release
 from ansible.plugins import loader
 from ansible.plugins.callback import CallbackBase
 from ansible.utils.collection_loader import _collection_finder
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _module_archives
 
 # Number of new objects that triggers a garbage collection. Python's default is 700.
 THRESHOLD = 100_000
@@ -193,3 +210,8 @@ class CallbackModule(CallbackBase):
         remember_filters()
         # Python would search all objects for garbage, just before the end of the process frees them.
         atexit.register(gc.freeze)
+
+    def set_options(self, *arguments: object, **options: object) -> None:
+        super().set_options(*arguments, **options)
+        if lasting := lasting_folder():
+            _module_archives.keep(Path(lasting), bytecode=self.get_option("send_bytecode"))

@@ -26,7 +26,7 @@ from pathlib import Path
 from typing import Any
 
 from tests.cluster.api import connect
-from tests.cluster.availability import run_probes
+from tests.cluster.availability import UPGRADE_LOAD, run_probes
 
 
 @dataclass(frozen=True)
@@ -118,7 +118,7 @@ def probe_nodes(inventory: Path) -> Iterator[None]:
     listing = json.loads(timed(["ansible-inventory", "-i", str(inventory), "--list"])[1])
     addresses = {name: str(values["ansible_host"]) for name, values in listing["_meta"]["hostvars"].items()}
     nodes = sorted({name for group in ("masters", "workers") for name in listing.get(group, {}).get("hosts", [])})
-    with run_probes(connect(inventory / "admin.kubeconfig"), addresses, nodes, timeout=10, reads=10) as probes:
+    with run_probes(connect(inventory / "admin.kubeconfig"), addresses, nodes, **UPGRADE_LOAD) as probes:
         yield
     for name, probe in probes.items():
         result = probe.result

@@ -16,6 +16,9 @@ from .probe import ProbeProcess, is_leader_change
 from .ssh import forward_port
 from .wait import wait_until
 
+# The load from each node. With a TLS handshake for each read, five probes would take more than one core, and delay the writes that they measure.
+UPGRADE_LOAD = {"timeout": 10, "reads": 10, "keep_seconds": 0.5}
+
 
 def readiness_checks(api: Api, addresses: Mapping[str, str], servers: list[str]) -> dict[str, HealthCheck]:
     """Checks by host name whether each API server is ready.

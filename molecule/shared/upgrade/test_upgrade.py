@@ -19,7 +19,7 @@ from testinfra.host import Host
 from lab import versions as lab_versions
 from tests.cluster import applications
 from tests.cluster.api import Api
-from tests.cluster.availability import readiness_checks, run_probes
+from tests.cluster.availability import UPGRADE_LOAD, readiness_checks, run_probes
 from tests.cluster.etcd import endpoint_status, find_leader, liveness_checks
 from tests.cluster.hooks import hook_calls, write_hooks
 from tests.cluster.hosts import changed_items, count_starts, managed_state, run_parallel, service_properties, start_times
@@ -33,8 +33,6 @@ from tests.cluster.workload import Workload
 KUBERNETES = lab_versions.DEFAULT["kubernetes"]
 ETCD = lab_versions.ETCD[lab_versions.minor(KUBERNETES)]
 MAX_MODULES = 30
-# The load from each node. With a TLS handshake for each read, five probes would take more than one core, and delay the writes that they measure.
-LOAD = {"timeout": 10, "reads": 10, "keep_seconds": 0.5}
 # Caches of file digests. Check mode updates them too.
 CACHE_FILES = ("/var/lib/quorate/digests.json", "/var/lib/quorate/artifact_digests.json")
 
@@ -118,7 +116,7 @@ def baseline_gap(api: Api, addresses: Mapping[str, str], node_names: list[str], 
     apps.wait_until_ready(within=60)
     if os.environ.get("QUORATE_TEST_SHORT"):
         return 0.0
-    with run_probes(api, addresses, node_names, **LOAD) as probes:
+    with run_probes(api, addresses, node_names, **UPGRADE_LOAD) as probes:
         wait_until(
             "forty writes from each node",
             lambda: all(len(probe.fetch_result().acknowledged_writes) > 40 for probe in probes.values()),
@@ -178,7 +176,7 @@ def measured(
     old_transitions, old_start_times, start_timestamp = lease_transitions(api), service_start_times(hosts), time.time()
     old_leader = find_leader(etcdctl, group_hosts("etcd"))
     counted_services = [(name, "etcd") for name in group_hosts("etcd")] + [(name, "kube-apiserver") for name in group_hosts("masters")]
-    with run_probes(api, addresses, node_names, **LOAD) as probes, contextlib.ExitStack() as stack:
+    with run_probes(api, addresses, node_names, **UPGRADE_LOAD) as probes, contextlib.ExitStack() as stack:
         through = probes[group_hosts("workers")[0]].api
         application_monitor = AvailabilityMonitor(
             {
