@@ -11,7 +11,7 @@ from __future__ import annotations
 import concurrent.futures
 import dataclasses
 import os
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _log, _member_plan, _quorum
@@ -105,12 +105,13 @@ class EtcdClient:
     def quorum_endpoint(self) -> str:
         """The first endpoint that serves linearizable reads, so that its cluster has quorum."""
         answers = self._probe([(endpoint, READY) for endpoint in self.connection.endpoints])
+        causes = []
         for endpoint, answer in zip(self.connection.endpoints, answers):
             if answer.status == 200:
                 return endpoint
-        causes = "; ".join(f"{endpoint}: {_cause(answer)}" for endpoint, answer in zip(self.connection.endpoints, answers))
+            causes.append(f"{endpoint}: {_cause(answer)}")
         raise NoQuorumError(
-            f"No member of etcd answers through the quorum ({causes}). Either quorum is lost, or this host cannot reach the members."
+            f"No member of etcd answers through the quorum ({'; '.join(causes)}). Either quorum is lost, or this host cannot reach the members."
         )
 
     def reachable(self) -> bool:
@@ -140,16 +141,17 @@ class EtcdClient:
         done = self._run(["endpoint", "status"], endpoints=endpoints, timeout=COMMAND_SECONDS)
         return parse_statuses(done.out) if done.out.strip() else {}
 
-    def _probe(self, questions: Sequence[tuple[str, str]]) -> list[_http.Answer]:
+    def _probe(self, questions: Sequence[tuple[str, str]]) -> Iterable[_http.Answer]:
+        """Send all requests at once. The answers come in their order, so a caller that stops early does not wait for a dead member."""
         if not questions:
             return []
         if self._context is None:
             connection = self.connection
             self._context = _http.tls_context(ca=connection.ca, certificate=connection.certificate, key=connection.key)
-        with concurrent.futures.ThreadPoolExecutor(max_workers=len(questions)) as pool:
-            return list(
-                pool.map(lambda question: _http.http_request("".join(question), context=self._context, timeout=PROBE_SECONDS), questions)
-            )
+        pool = concurrent.futures.ThreadPoolExecutor(max_workers=len(questions))
+        answers = pool.map(lambda question: _http.http_request("".join(question), context=self._context, timeout=PROBE_SECONDS), questions)
+        pool.shutdown(wait=False)
+        return answers
 
     def wait_for(self, holds: Callable[[Cluster], bool], *, timeout: float) -> Optional[Cluster]:
         """Wait until a condition holds. Returns the last state of the cluster, or None if it never answered."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+import threading
 from pathlib import Path
 from typing import Optional
 
@@ -10,6 +11,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import Cluster, EtcdError, Health, Member, Status
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _http
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._http import Answer
 
 URL = "https://192.0.2.1:2379"
@@ -148,3 +150,19 @@ def test_log_in_a_separate_directory(tmp_path: Path) -> None:
     (tmp_path / "logs").mkdir()
     (tmp_path / "logs" / "0000000000000000-0000000000000000.wal").write_bytes(real)
     assert _client.data_of(str(tmp_path), log=str(tmp_path / "logs")).member == 3319814642761637952
+
+
+def test_a_dead_member_does_not_delay_the_choice_of_an_endpoint(monkeypatch: pytest.MonkeyPatch) -> None:
+    chosen = threading.Event()
+    timeouts = []
+
+    def request(url: str, **_options: object) -> Answer:
+        if url.startswith("dead") and not chosen.wait(60):
+            timeouts.append(url)
+        return Answer(200, "ok") if url.startswith("healthy") else REFUSED
+
+    monkeypatch.setattr(_http, "http_request", request)
+    monkeypatch.setattr(_http, "tls_context", lambda **_files: None)
+    endpoint = _client.EtcdClient(_client.Connection(("stopped", "healthy", "dead"), "", "", "")).quorum_endpoint()
+    chosen.set()
+    assert (endpoint, timeouts) == ("healthy", [])
