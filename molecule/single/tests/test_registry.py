@@ -16,7 +16,8 @@ pytestmark = pytest.mark.long
 
 # No server has this name, so only the mirror can have its images.
 REGISTRY = "registry.invalid"
-IMAGE = "tests/agnhost:1"
+# An image that the node does not have. Once kubelet has pulled an image, pods may no longer use it under another name without pulling it.
+IMAGE = "tests/metrics-server:1"
 
 
 def test_image_comes_from_a_mirror_with_a_login(
@@ -25,14 +26,14 @@ def test_image_comes_from_a_mirror_with_a_login(
     settings = tmp_path / "settings.json"
     name = "quorate-test-registry"
     with run_registry(tmp_path) as registry:
-        registry.push(find_program("agnhost", "agnhost.tar"), IMAGE)
+        registry.push(find_program("metrics_server", "metrics_server.tar"), IMAGE)
         settings.write_text(json.dumps({"container_runtime_registries": registry.as_mirror_of(REGISTRY)}), encoding="utf-8")
         try:
             assert_ok(run_playbook("site", f"--extra-vars=@{settings}", inventory=inventory))
             assert_unchanged(assert_ok(run_playbook("site", f"--extra-vars=@{settings}", inventory=inventory)))
-            kubectl("run", name, f"--image={REGISTRY}/{IMAGE}", "--image-pull-policy=Always", "--", "pause")
-            wait_until("the image", lambda: kubectl("get", "pod", name, "--output=jsonpath={.status.phase}") == "Running", within=60)
-            assert "GET /v2/tests/agnhost/manifests/" in registry.requests()
+            kubectl("run", name, f"--image={REGISTRY}/{IMAGE}", "--restart=Never", "--", "--help")
+            wait_until("the image", lambda: kubectl("get", "pod", name, "--output=jsonpath={.status.phase}") == "Succeeded", within=60)
+            assert "GET /v2/tests/metrics-server/blobs/" in registry.requests()
         finally:
             kubectl("delete", "pod", name, "--ignore-not-found", "--grace-period=0", "--force")
             run = run_playbook("site", inventory=inventory)
