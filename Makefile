@@ -111,6 +111,13 @@ integrated-binaries: setup ## download or build the programs for the integration
 integration: integrated-binaries ## test modules with real etcd, API server and systemd
 	@tests/gate/integration.sh $(ARGS)
 
+# The two parts of integration. `make test` runs the second one in the background.
+.PHONY: timed-integration untimed-integration
+timed-integration: integrated-binaries
+	@tests/gate/integration.sh -m "not untimed"
+untimed-integration: venv
+	@tests/gate/integration.sh -m untimed --numprocesses 1
+
 .PHONY: molecule
 molecule: tested-binaries ## test whole clusters in containers: SCENARIO=name (default: all except the long ones)
 	@$(if $(filter upgrade% runtimes,$(SCENARIO)),$(LAB) binaries --kubernetes $(UPGRADE_FROM))

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Run all checks and tests. Stop at the first failure. At the end, print the number of passed, failed and skipped tests.
-# Unit tests and static checks run in the background, beside the scenarios that measure no times.
+# Scenarios wait for a third of their time. Static checks and tests that may run slowly use that time, in the background.
 # usage: all.sh SCENARIO ...
 set -euo pipefail
 
-# These scenarios measure no times.
-UNTIMED=(restore single)
+# These scenarios measure no gaps between requests, so the checks run beside them. The smallest clusters come first: they leave most time.
+UNTIMED=(single restore members heal default)
 
 cd "$(dirname "$0")/../.."
 mkdir -p .cache
@@ -26,14 +26,14 @@ step() {
     durations+=("$(printf '%5d s  %s' $((SECONDS - started)) "$name")")
 }
 
-# Run a command in the background with low priority. Its log is .cache/NAME.log.
+# Run a command in the background, only while a processor is idle. Its log is .cache/NAME.log.
 background() {
     local name=$1
     shift
     commands[$name]=$*
     # set -m gives the command its own process group, so that the trap below can kill it with all its children.
     set -m
-    nice -n 19 "$@" >".cache/$name.log" 2>&1 &
+    chrt --idle 0 "$@" >".cache/$name.log" 2>&1 &
     pids[$name]=$!
     set +m
 }
@@ -64,16 +64,15 @@ scenario() {
 step packages make test-packages
 background binaries make tested-binaries host-image
 with_log binaries step "binaries for integration" make integrated-binaries
-step integration make integration
-background checks make --jobs=2 --output-sync=target --keep-going unit lint sanity importer
+step integration make timed-integration
+background checks make --jobs=2 --output-sync=target --keep-going unit untimed-integration lint sanity importer
 with_log binaries step "binaries and host image" make tested-binaries host-image
-timed=()
-for name in "$@"; do
-    if [[ " ${UNTIMED[*]} " == *" $name "* ]]; then scenario "$name"; else timed+=("$name"); fi
+for name in "${UNTIMED[@]}"; do
+    if [[ " $* " == *" $name "* ]]; then scenario "$name"; fi
 done
 step checks finish checks
-for name in "${timed[@]}"; do
-    scenario "$name"
+for name in "$@"; do
+    if [[ " ${UNTIMED[*]} " != *" $name "* ]]; then scenario "$name"; fi
 done
 
 printf '\n'

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Run the integration tests: tests/integration with pytest, and tests/integration/targets with ansible-test.
+# Run the integration tests.
+# usage: integration.sh [argument of pytest ...]
 set -euo pipefail
 
 cd "$(dirname "$0")/../.."
+# An option of the callback light_forks, which saves work.
+export QUORATE_SEND_BYTECODE=true
 # The tests mostly wait, so use more workers than there are cores. --durations prints the slowest tests.
-pytest tests/integration --numprocesses 4 --durations 12 --durations-min 5 "$@"
-if compgen -G 'tests/integration/targets/*' >/dev/null; then
-    tests/gate/ansible_test.sh integration --venv
-fi
+pytest tests/integration --numprocesses 5 --durations 12 --durations-min 5 "$@"

@@ -9,6 +9,10 @@ from xdist.scheduler import LoadScopeScheduling
 
 # The tests in each of these directories share an expensive fixture, such as an API server or a host, or a port.
 SHARED_FIXTURE = ("api", "certificates", "components", "logs")
+# These tests measure no times, and run no program that has deadlines. So `make test` can run them while a scenario waits.
+UNTIMED = ("artifacts", "certificates", "compromised")
+# These files have the longest tests. If they came last, the other workers would have nothing to do.
+FIRST = ("test_member.py", "test_version.py")
 
 
 class DirectoryScheduling(LoadScopeScheduling):
@@ -16,6 +20,15 @@ class DirectoryScheduling(LoadScopeScheduling):
 
     def _split_scope(self, nodeid: str) -> str:
         return next((folder for folder in SHARED_FIXTURE if f"/integration/{folder}/" in nodeid), nodeid)
+
+
+def pytest_itemcollected(item: pytest.Item) -> None:
+    if item.path.parent.name in UNTIMED:
+        item.add_marker(pytest.mark.untimed)
+
+
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    items.sort(key=lambda item: item.path.name not in FIRST)
 
 
 def pytest_xdist_make_scheduler(config: pytest.Config, log: Any) -> DirectoryScheduling:

@@ -177,19 +177,22 @@ class Cluster:
     def run_playbook(self, module: str, *, check_mode: bool = False, **arguments: Any) -> dict[str, Any]:
         """Run a module and its action plugin with ansible-playbook. Return its result, with the text that Ansible printed as output."""
         parameters = {"server": self.server, "pki_directory": str(self.folder / "pki"), **arguments}
-        task = {"name": "Run the module", f"quorate.kubernetes.{module}": parameters, "register": "outcome", "ignore_errors": True}
-        save = {
-            "name": "Save the result",
-            "ansible.builtin.copy": {"content": "{{ outcome | to_json }}", "dest": str(self.folder / "outcome.json"), "mode": "0600"},
-        }
-        play = {"hosts": "localhost", "gather_facts": False, "connection": "local", "tasks": [task, {**save, "check_mode": False}]}
+        task = {"name": "Run the module", f"quorate.kubernetes.{module}": parameters, "ignore_errors": True}
+        play = {"hosts": "localhost", "gather_facts": False, "connection": "local", "tasks": [task]}
         playbook = self.folder / "play.yml"
         playbook.write_text(yaml.safe_dump([play]), encoding="utf-8")
         command = ["ansible-playbook", "--diff", *(["--check"] if check_mode else []), "-vvv", str(playbook)]
-        environment = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg")}
+        record = self.folder / "outcome.json"
+        record.unlink(missing_ok=True)
+        environment = {
+            **os.environ,
+            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
+            "ANSIBLE_CALLBACK_PLUGINS": str(ROOT / "tests/callbacks"),
+            "RECORD_RESULTS": str(record),
+        }
         done = subprocess.run(command, cwd=ROOT, env=environment, capture_output=True, text=True, check=False, timeout=180)
         assert done.returncode == 0, done.stdout + done.stderr
-        outcome: dict[str, Any] = json.loads((self.folder / "outcome.json").read_text(encoding="utf-8"))
+        outcome: dict[str, Any] = json.loads(record.read_text(encoding="utf-8"))
         return {**outcome, "output": done.stdout + done.stderr}
 
 

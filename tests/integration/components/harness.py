@@ -77,7 +77,7 @@ class Host:
         environment = {
             **os.environ,
             "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
-            "ANSIBLE_CALLBACK_PLUGINS": str(HERE / "callbacks"),
+            "ANSIBLE_CALLBACK_PLUGINS": str(ROOT / "tests/callbacks"),
             "ANSIBLE_NOCOLOR": "1",
             "RECORD_RESULTS": str(record),
         }

@@ -16,6 +16,7 @@ import yaml
 import ansible_collections.quorate.kubernetes.plugins.action.etcd_healing as action
 
 COLLECTIONS = Path(action.__file__).parents[5]
+CALLBACKS = Path(__file__).parents[3] / "callbacks"
 
 Healing = Callable[..., dict[str, Any]]
 
@@ -43,10 +44,7 @@ def healing(tmp_path: Path) -> Healing:
             "hosts": "localhost",
             "connection": "local",
             "gather_facts": False,
-            "tasks": [
-                {"quorate.kubernetes.etcd_healing": {"directory": str(tmp_path), **arguments}, "register": "result"},
-                {"ansible.builtin.copy": {"content": "{{ result | to_json }}", "dest": str(tmp_path / "result.json")}, "check_mode": False},
-            ],
+            "tasks": [{"quorate.kubernetes.etcd_healing": {"directory": str(tmp_path), **arguments}}],
         }
         (tmp_path / "play.yml").write_text(yaml.safe_dump([play]), encoding="utf-8")
         completed = subprocess.run(
@@ -54,19 +52,22 @@ def healing(tmp_path: Path) -> Healing:
                 Path(sys.executable).with_name("ansible-playbook"),
                 "-i",
                 "localhost,",
-                "-e",
-                f"ansible_python_interpreter={sys.executable}",
                 *options,
                 tmp_path / "play.yml",
             ],
-            env={**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(COLLECTIONS), "ANSIBLE_LOCALHOST_WARNING": "false"},
+            env={
+                **os.environ,
+                "ANSIBLE_COLLECTIONS_PATH": str(COLLECTIONS),
+                "ANSIBLE_CALLBACK_PLUGINS": str(CALLBACKS),
+                "RECORD_RESULTS": "result.json",
+            },
             capture_output=True,
             text=True,
             check=False,
             cwd=tmp_path,
         )
         assert completed.returncode == 0, completed.stdout + completed.stderr
-        return dict(json.loads((tmp_path / "result.json").read_text(encoding="utf-8")))
+        return dict(json.loads((tmp_path / "result.json").read_text(encoding="utf-8").splitlines()[-1]))
 
     return run
 

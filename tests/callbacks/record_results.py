@@ -14,7 +14,7 @@ DOCUMENTATION = r"""
 name: record_results
 type: aggregate
 short_description: Write the result of each task to a file
-description: For the integration tests.
+description: For tests that check the results of tasks.
 """
 
 
