@@ -27,7 +27,7 @@ SERVICE_PORTS = {"http": 80, "udp": 81}
 # The socket of each container runtime, and its commands to list images and to import one.
 SOCKETS = {"crio": "/run/crio/crio.sock", "docker": "/run/cri-dockerd.sock", "containerd": "/run/containerd/containerd.sock"}
 IMAGE_COMMANDS = {
-    "containerd": ("ctr --namespace=k8s.io images list --quiet", "ctr --namespace=k8s.io images import -"),
+    "containerd": ("ctr --namespace=k8s.io images list --quiet", "ctr --namespace=k8s.io images import --local -"),
     "docker": ("docker image list --format={{.Repository}}:{{.Tag}}", "docker image load"),
 }
 

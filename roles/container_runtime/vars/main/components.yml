@@ -29,10 +29,10 @@ __container_runtime_archives: >-
       if 'metrics_server' in cluster_topology.hosts[inventory_hostname].kinds else [])
      if __container_runtime_image_source == 'archives' else [] }}
 
-# Imports an image archive. CRI-O has no such command.
+# Imports an image archive. CRI-O has no such command. Without --local, ctr sends it in small pieces, with three times the processor time.
 __container_runtime_import: >-
   {{ cluster_topology.binaries.docker ~ '/docker --host unix:///run/docker.sock load --input' if container_runtime_name == 'docker' else
-     cluster_topology.binaries.containerd ~ '/ctr --namespace k8s.io images import' }}
+     cluster_topology.binaries.containerd ~ '/ctr --namespace k8s.io images import --local' }}
 
 __container_runtime_images:
   - name: container-images
