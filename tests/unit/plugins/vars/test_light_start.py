@@ -11,9 +11,10 @@ from ansible.template import is_trusted_as_template, trust_as_template
 from ansible_collections.quorate.kubernetes.plugins.vars import light_start
 
 
-def test_copies_of_a_file_share_only_the_strings(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_copies_of_a_file_share_only_strings_and_tags(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     # This removes the change of the plugin after the test.
-    monkeypatch.setattr(type(trust_as_template("text")), "__deepcopy__", None, raising=False)
+    for immutable in (trust_as_template("text"), trust_as_template("text")._ansible_tags_mapping):
+        monkeypatch.setattr(type(immutable), "__deepcopy__", None, raising=False)
     path, loader = tmp_path / "main.yml", DataLoader()
     path.write_text('names: ["{{ name }}", !unsafe "{{ name }}"]', encoding="utf-8")
 
@@ -22,4 +23,5 @@ def test_copies_of_a_file_share_only_the_strings(tmp_path: Path, monkeypatch: py
     first, second = (loader.load_from_file(str(path), trusted_as_template=True)["names"] for _copy in range(2))
     assert first is not second
     assert first[0] is second[0]
+    assert first._ansible_tags_mapping is second._ansible_tags_mapping
     assert [is_trusted_as_template(text) for text in second] == [True, False]
