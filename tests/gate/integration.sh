@@ -7,4 +7,4 @@ cd "$(dirname "$0")/../.."
 # An option of the callback light_forks, which saves work.
 export QUORATE_SEND_BYTECODE=true
 # The tests mostly wait, so use more workers than there are cores. --durations prints the slowest tests.
-pytest tests/integration --numprocesses 5 --durations 12 --durations-min 5 "$@"
+pytest tests/integration --numprocesses 4 --durations 12 --durations-min 5 "$@"

@@ -13,7 +13,6 @@ import json
 import os
 import socket
 import subprocess
-import sys
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -31,9 +30,9 @@ from ansible_collections.quorate.kubernetes.lab import paths as lab_paths
 from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _expulsion
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+from tests.integration.module_process import run_module
 
 ROOT = Path(__file__).resolve().parents[3]
-COLLECTION = "ansible_collections.quorate.kubernetes"
 VERSIONS = {"kubernetes": "1.37.1", "etcd": "3.7.3"}
 PROGRAMS = (("etcd", "etcd"), ("kubernetes", "kube-apiserver"), ("kubernetes", "kube-controller-manager"), ("kubernetes", "kubectl"))
 CONTROLLERS = "deployment-controller,replicaset-controller,disruption-controller,namespace-controller,daemonset-controller"
@@ -156,23 +155,11 @@ class Cluster:
         return _client.client_of(self.access())
 
     def run_module(self, module: str, *, check_mode: bool = False, **arguments: Any) -> dict[str, Any]:
-        """Run a module like Ansible on a host: in a separate process, with its arguments on standard input. Return its result."""
+        """Run a module against this cluster, without its action plugin. Return its result."""
         parameters = {**self.access(), **arguments}
         if module == "manifests":
             parameters["documents"] = json.dumps(parameters.pop("objects"))
-        parameters |= {"_ansible_check_mode": check_mode, "_ansible_diff": True, "_ansible_remote_tmp": str(self.folder)}
-        code = f"import sys; sys.path[:0] = {sys.path!r}; from {COLLECTION}.plugins.modules import {module}; {module}.main()"
-        done = subprocess.run(
-            [sys.executable, "-c", code],
-            input=json.dumps({"ANSIBLE_MODULE_ARGS": parameters}),
-            capture_output=True,
-            text=True,
-            check=False,
-            timeout=120,
-        )
-        assert done.stdout, done.stderr
-        outcome: dict[str, Any] = json.loads(done.stdout)
-        return outcome
+        return run_module(module, check=check_mode, arguments=parameters)
 
     def run_playbook(self, module: str, *, check_mode: bool = False, **arguments: Any) -> dict[str, Any]:
         """Run a module and its action plugin with ansible-playbook. Return its result, with the text that Ansible printed as output."""

@@ -12,7 +12,6 @@ import os
 import shutil
 import signal
 import subprocess
-import sys
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -27,6 +26,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
 from ansible_collections.quorate.kubernetes.lab import paths as lab_paths
+from tests.integration.module_process import run_module
 
 NEWER, OLDER = "3.7.3", "3.6.16"
 
@@ -311,21 +311,6 @@ class Cluster:
         for host in self.hosts.values():
             with contextlib.suppress(ProcessLookupError):
                 host.stop(signal.SIGKILL)
-
-
-def run_module(name: str, *, check: bool, arguments: dict[str, Any]) -> dict[str, Any]:
-    """Run a module in a separate process, with its arguments on standard input."""
-    task = {"ANSIBLE_MODULE_ARGS": {**arguments, "_ansible_check_mode": check, "_ansible_diff": True, "_ansible_remote_tmp": "/tmp"}}
-    code = (
-        f"import sys; sys.path[:0] = {sys.path!r}; from ansible_collections.quorate.kubernetes.plugins.modules import {name}; {name}.main()"
-    )
-    done = subprocess.run([sys.executable, "-c", code], input=json.dumps(task), capture_output=True, text=True, timeout=180, check=False)
-    try:
-        result: dict[str, Any] = json.loads(done.stdout)
-    except ValueError:
-        raise AssertionError(f"{name} returned no JSON: {done.stdout}\n{done.stderr}") from None
-    assert done.returncode == (1 if result.get("failed") else 0), done.stderr
-    return result
 
 
 def wait_until(condition: Callable[[], bool], description: str, *, timeout: float = 30) -> None:

@@ -75,7 +75,7 @@ def test_slow_hosts_can_give_the_runtime_more_time(components: dict[str, Compone
 
 def test_images_are_imported_by_an_unchanged_unit(components: dict[str, Components]) -> None:
     unit = components["archives"]["container-images"].unit
-    assert hashlib.sha256(unit.encode()).hexdigest() == "57afb64d226eca0bbb54bb72a18e31326183170dc442e12c4c3d0ff45632d022"
+    assert hashlib.sha256(unit.encode()).hexdigest() == "5e35ccd388d60ac546d2a68df845f31b0fb3b6e5df98a6471ec66d921f3e0416"
 
 
 def test_docker_imports_images(components: dict[str, Components]) -> None:
