@@ -12,7 +12,7 @@ scenario:
     - verify after_reset
     - verify ../shared/secrets
     - destroy
-# With the default, unlike the other scenarios.
+# With the default, unlike most scenarios.
 ansible:
   env:
     QUORATE_SEND_BYTECODE: "false"
