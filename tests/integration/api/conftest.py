@@ -9,7 +9,7 @@ import pytest
 from . import harness
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[harness.Cluster]:
     missing = [name for package, name in harness.PROGRAMS if not harness.program(package, name).exists()]
     if missing:
