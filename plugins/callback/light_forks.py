@@ -17,6 +17,7 @@ description:
   - Each process searches for the filters that it uses. With this callback, they are loaded before the first process starts.
   - Each run compiles the Python files of all collections. With this callback, Python stores the result next to the files, in C(__pycache__).
   - Each run packs the modules that it sends. With this callback and ansible-core 2.19 or later, those of this collection are kept in C(__pycache__).
+  - Ansible copies all facts of a host for each task. With this callback, it does not copy C(host_observation).
   - Garbage collection touches all inherited objects. So memory is copied that could have stayed shared. Most of these processes end before they
     have any garbage, so this callback makes the collection a hundred times less frequent.
   - It does not change any result.
@@ -48,7 +49,7 @@ import marshal
 import os
 import sys
 import tempfile
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from importlib.machinery import SourceFileLoader
 from importlib.util import cache_from_source
 from pathlib import Path
@@ -60,8 +61,10 @@ from ansible import constants, release
 from ansible.plugins import loader
 from ansible.plugins.callback import CallbackBase
 from ansible.utils.collection_loader import _collection_finder
+from ansible.vars import manager
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _module_archives
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _observation
 
 # Number of new objects that triggers a garbage collection. Python's default is 700.
 THRESHOLD = 100_000
@@ -102,6 +105,19 @@ def remember_filters() -> None:
     for name in (*FILTERS, *JINJA_FILTERS):
         loader.filter_loader.get(name)
     loader.test_loader.get("failed")
+
+
+def share_observations() -> None:
+    """Let Ansible pass on the observation of a host as it is. It copies all facts for each task, but this large one is only ever replaced."""
+    original = manager.namespace_facts
+
+    def namespace_facts(facts: Mapping[str, Any]) -> dict[str, Any]:
+        variables: dict[str, Any] = original({name: value for name, value in facts.items() if name != _observation.FACT})
+        if _observation.FACT in facts:
+            variables["ansible_facts"][_observation.FACT] = facts[_observation.FACT]
+        return variables
+
+    manager.namespace_facts = namespace_facts
 
 
 def lasting_folder() -> str | None:
@@ -208,6 +224,7 @@ class CallbackModule(CallbackBase):
         jinja2.Environment.compile = templates.as_method()  # type: ignore[method-assign]
         keep_bytecode()
         remember_filters()
+        share_observations()
         # Python would search all objects for garbage, just before the end of the process frees them.
         atexit.register(gc.freeze)
 

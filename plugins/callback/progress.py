@@ -101,7 +101,7 @@ class CallbackModule(CallbackBase):
 
     def v2_runner_on_ok(self, result: Any) -> None:
         self._end(result)
-        if result._result.get("changed"):
+        if result.is_changed():
             self._changes += _run_report.changes(result._host.get_name(), result.task_name, result._result)
 
     def v2_runner_on_skipped(self, result: Any) -> None:

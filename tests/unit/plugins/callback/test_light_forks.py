@@ -14,6 +14,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.plugins import loader
 from ansible.template import Templar, trust_as_template
 from ansible.utils.collection_loader import _collection_finder
+from ansible.vars import manager
 
 from ansible_collections.quorate.kubernetes.plugins.callback import light_forks
 
@@ -27,6 +28,7 @@ def thresholds(monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[int, int, int]
     for plugins in (loader.filter_loader, loader.test_loader):
         monkeypatch.setattr(plugins, "get", plugins.get)
     monkeypatch.setattr(LOADER, "get_code", LOADER.get_code)
+    monkeypatch.setattr(manager, "namespace_facts", manager.namespace_facts)
     # Only ansible-playbook can load the filters of a collection.
     monkeypatch.setattr(light_forks, "FILTERS", ["ansible.builtin.combine"])
     monkeypatch.setattr(light_forks, "JINJA_FILTERS", ())
@@ -167,3 +169,15 @@ def test_files_of_a_collection_are_compiled_in_one_run_only(tmp_path: Path, monk
     for _run in range(2):
         assert Loader().get_code("example").co_names == ("VALUE",)
         assert len(list((tmp_path / "__pycache__").iterdir())) == 1
+
+
+@pytest.mark.usefixtures("thresholds")
+def test_all_facts_except_the_observation_are_copied() -> None:
+    facts = {"host_observation": {"run": "now"}, "ansible_env": {"HOME": "/root"}}
+    expected = manager.namespace_facts(facts)
+    light_forks.CallbackModule()
+    found = manager.namespace_facts(facts)
+    assert found == expected
+    assert found["ansible_facts"]["host_observation"] is facts["host_observation"]
+    assert found["ansible_facts"]["env"] is not facts["ansible_env"]
+    assert manager.namespace_facts({}) == {"ansible_facts": {}}
