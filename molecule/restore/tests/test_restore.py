@@ -103,8 +103,7 @@ def test_restore_is_refused_while_members_are_unreachable(
     snapshot: Path, old_cluster_id: int, inventory: Path, hosts: Mapping[str, Host]
 ) -> None:
     assert old_cluster_id
-    run_lab_command("kill", "e2")
-    run_lab_command("kill", "e3")
+    run_lab_command("kill", "e2", "e3")
     run = run_playbook("restore", f"--extra-vars=restore_snapshot={snapshot} restore_confirmed=kubernetes", inventory=inventory)
     assert run.code != 0
     assert "e2, e3 cannot be reached" in run.flat_output, run.last_lines
@@ -112,8 +111,7 @@ def test_restore_is_refused_while_members_are_unreachable(
 
 
 def test_check_mode_works_without_quorum_and_on_empty_hosts(snapshot: Path, inventory: Path, hosts: Mapping[str, Host]) -> None:
-    run_lab_command("replace", "e2")
-    run_lab_command("replace", "e3")
+    run_lab_command("replace", "e2", "e3")
     before = start_times_on(hosts, "m1")
     run = assert_ok(
         run_playbook("restore", "--check", f"--extra-vars=restore_snapshot={snapshot} restore_confirmed=kubernetes", inventory=inventory)
@@ -187,8 +185,7 @@ def test_restore_works_with_fewer_members(
     snapshot: Path, inventory: Path, api: Api, hosts: Mapping[str, Host], etcdctl: Callable[..., str], tmp_path: Path
 ) -> None:
     """Both hosts fail again, and are not replaced."""
-    run_lab_command("kill", "e2")
-    run_lab_command("kill", "e3")
+    run_lab_command("kill", "e2", "e3")
     single_member = inventory_with_groups(inventory, tmp_path / "single-member", {"etcd": ["m1"]})
     assert_ok(run_playbook("restore", f"--extra-vars=restore_snapshot={snapshot} restore_confirmed=kubernetes", inventory=single_member))
     assert member_roles(etcdctl, "m1") == all_voters(["m1"])
@@ -198,8 +195,7 @@ def test_restore_works_with_fewer_members(
 
 @pytest.mark.long
 def test_old_members_are_refused_until_they_are_reset(inventory: Path, etcdctl: Callable[..., str]) -> None:
-    run_lab_command("start", "e2")
-    run_lab_command("start", "e3")
+    run_lab_command("start", "e2", "e3")
     run = run_playbook("site", inventory=inventory)
     assert run.code != 0
     assert "The etcd hosts hold data of different clusters" in run.flat_output, run.last_lines
