@@ -36,8 +36,8 @@ def objects_of(arguments: dict[str, Any], texts: Iterable[str] = ()) -> list[Any
     if not isinstance(given, list):
         raise AnsibleActionFail(f"objects must be a list, but it is {type(given).__name__}.")
     try:
-        # Pass bytes, because libyaml takes Ansible's string type for a file.
-        given_texts = [text.encode() for text in (*texts, arguments.get("text") or "")]
+        # Pass bytes, because libyaml takes Ansible's string type for a file. In ansible-core 2.18, text.encode() returns such a type, too.
+        given_texts = [str.encode(text) for text in (*texts, arguments.get("text") or "")]
         documents = [document for text in given_texts for document in yaml.load_all(text, Loader=_Loader)]
     except yaml.YAMLError as error:
         raise AnsibleActionFail(f"The text is not valid YAML: {error}") from error

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import base64
 import dataclasses
+import json
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any, Optional
 
@@ -61,7 +62,8 @@ def render(wanted: Kubeconfig, *, certificate: str, key: str) -> str:
         ],
         "current-context": f"{wanted.common_name}@{wanted.cluster}",
     }
-    return yaml.safe_dump(content, sort_keys=False)
+    # Convert through JSON, because PyYAML rejects the string type of ansible-core 2.18.
+    return yaml.safe_dump(json.loads(json.dumps(content)), sort_keys=False)
 
 
 def read(text: Optional[bytes], authorities: Iterable[x509.Certificate]) -> tuple[Kubeconfig, _plan.Content]:

@@ -102,11 +102,7 @@ __log_shipper_audit_parser:
 __log_shipper_syslog: "{{ log_shipper_endpoint.startswith('syslog') }}"
 __log_shipper_exporter: "{{ 'syslog' if __log_shipper_syslog else 'otlp_http' }}"
 
-__log_shipper_queue:
-  enabled: true
-  storage: file_storage
-  sizer: bytes
-  queue_size: "{{ log_shipper_queue_size | int }}"
+__log_shipper_queue: "{{ {'enabled': true, 'storage': 'file_storage', 'sizer': 'bytes', 'queue_size': log_shipper_queue_size | int} }}"
 
 __log_shipper_exporters:
   otlp_http:

@@ -8,8 +8,8 @@ __reset_leaving_etcd: "{{ cluster_topology.etcd | select('in', ansible_play_host
 __reset_etcd_endpoints: "{{ __reset_staying_etcd | map('extract', cluster_topology.etcd_urls) | list }}"
 
 # Without this certificate the member was removed already. The role deletes it only after that.
-__reset_operator: "{{ (ansible_facts.host_observation.certificates['/etc/etcd/pki/operator.crt'] | default({})).pem | default(none, true) }}"
-__reset_leaves_etcd: "{{ inventory_hostname in __reset_leaving_etcd and __reset_staying_etcd | length > 0 and __reset_operator is not none }}"
+__reset_operator: "{{ (ansible_facts.host_observation.certificates['/etc/etcd/pki/operator.crt'] | default({})).pem | default('', true) }}"
+__reset_leaves_etcd: "{{ inventory_hostname in __reset_leaving_etcd and __reset_staying_etcd | length > 0 and __reset_operator != '' }}"
 
 __reset_servers: "{{ cluster_topology.api.servers | dict2items | selectattr('key', 'in', __reset_staying_masters) | items2dict }}"
 __reset_leaves_api: "{{ inventory_hostname in cluster_topology.masters and __reset_staying_masters | length > 0 }}"

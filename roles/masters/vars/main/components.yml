@@ -49,7 +49,8 @@ __masters_components:
         # The API server reloads it.
         restart: false
       - path: /etc/kubernetes/kube-apiserver/encryption.yaml
-        secret: "{{ __masters_encryption_config | to_nice_yaml(indent=2) }}"
+        # The copy through JSON has no repeated objects. Only some versions of Ansible would write those as YAML aliases.
+        secret: "{{ __masters_encryption_config | to_json | from_json | to_nice_yaml(indent=2) }}"
         # The API server would reload it, but nothing would show when. A rotation has to know that all API servers have the new key.
         mode: "0600"
         owner: kube-apiserver

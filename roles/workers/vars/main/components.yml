@@ -40,7 +40,9 @@ __workers_own_components:
         mode: "0600"
         restart: false
       - path: /etc/kubernetes/kubelet/config.yaml
-        content: "{{ __workers_kubelet_config | quorate.kubernetes.merge_settings(workers_kubelet_config) | to_nice_yaml(indent=2) }}"
+        content: >-
+          {{ __workers_kubelet_config | quorate.kubernetes.merge_settings(__workers_kubelet_docker_config, workers_kubelet_config) |
+          to_nice_yaml(indent=2) }}
         mode: "0600"
       - path: /etc/kubernetes/kubelet/kubeconfig
         content: >-

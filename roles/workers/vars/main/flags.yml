@@ -22,6 +22,11 @@ __workers_kubelet_flags:
   node-labels: "{{ __workers_node_labels }}"
   register-with-taints: "{{ __workers_self.taints }}"
 
+# With this feature, kubectl exec fails on nodes with Docker: https://github.com/Mirantis/cri-dockerd/issues/569. Older releases do not have it.
+__workers_kubelet_docker_config: >-
+  {{ {'featureGates': {'ExtendWebSocketsToKubelet': false}}
+  if container_runtime_name == 'docker' and cluster_topology.versions.kubernetes is version('1.36', '>=') else {} }}
+
 __workers_kubelet_config:
   apiVersion: kubelet.config.k8s.io/v1beta1
   kind: KubeletConfiguration
@@ -39,10 +44,6 @@ __workers_kubelet_config:
     - "{{ cluster_topology.services.dns }}"
   clusterDomain: "{{ cluster_topology.domain }}"
   containerRuntimeEndpoint: "unix://{{ container_runtime_socket }}"
-  # With it, kubectl exec fails on nodes with Docker: https://github.com/Mirantis/cri-dockerd/issues/569. Older releases do not have it.
-  featureGates: >-
-    {{ {'ExtendWebSocketsToKubelet': false}
-    if container_runtime_name == 'docker' and cluster_topology.versions.kubernetes is version('1.36', '>=') else none }}
   makeIPTablesUtilChains: true
   podPidsLimit: 4096
   readOnlyPort: 0
