@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from typing import Any
 
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import rollout
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _plan, _rollout_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan, _rollout_plan
 
 TOPOLOGY: dict[str, Any] = {"run": "7", "masters": ["m1"], "etcd": ["m1", "e1"]}
 NODE = {"actions": {"kubelet": "restart"}}
@@ -87,21 +88,56 @@ def test_only_nodes_are_drained() -> None:
     assert {step.host: step.drained for step in steps(hosts, drain=True)} == {"e1": False, "w1": True}
 
 
-def test_no_decision_depends_on_the_wording_of_a_plan(monkeypatch: pytest.MonkeyPatch) -> None:
-    """With all texts of the plans replaced, the hosts still restart in the same order."""
-    master: dict[str, Any] = {
-        "etcd_plan": {"action": "restart"},
-        "masters_plan": {"actions": {"kube-apiserver": "restart"}},
-        "workers_plan": NODE,
-    }
+def planned_host(name: str, *, outdated: Collection[str], down: Collection[str] = ()) -> dict[str, Any]:
+    """Variables of a host whose plans come from the real planning functions. The components in C(outdated) run with other inputs."""
+    roles = {"etcd": ["etcd"], "masters": ["kube-apiserver", "kube-scheduler"]} if name.startswith("m") else {}
+    variables = host(name)
+    observation = variables["ansible_facts"]["host_observation"]
+    for role, names in {**roles, "workers": ["kubelet"]}.items():
+        components = [_model.parse({"name": one, "unit": f"[Service]\nExecStart=/bin/{one}\n"}) for one in names]
+        for component in components:
+            inputs = "older" if component.name in outdated else _model.inputs_digest(component, {})
+            unit = {"active": "active", "enabled": True, "process": True, "inputs": inputs}
+            observation["components"][component.name] = {"unit": {"active": "failed"} if component.name in down else unit}
+        # No file is observed, so each component has steps, even if it is not restarted.
+        plans = _plan.plans(components, observation)
+        actions = _plan.actions(components, plans)
+        sentences = [str(step) for plan in plans for step in plan]
+        variables[f"{role}_plan"] = {"action": _plan.host_action(actions), "actions": actions, "plan": sentences}
+    return variables
 
-    def plans() -> dict[str, Any]:
-        sentences = [str(_plan.ComponentStep("restart", "kubelet.service", "it runs with other inputs"))]
-        return {name: host(name, **{role: {**plan, "plan": sentences} for role, plan in master.items()}) for name in ("m1", "m2")}
 
-    before = steps(plans())
-    monkeypatch.setattr(_plan.ComponentStep, "__str__", lambda _step: "another sentence")
-    monkeypatch.setattr(_rollout_plan, "CONDITIONS", dict.fromkeys(_rollout_plan.CONDITIONS, "another condition"))
-    assert plans()["m1"]["etcd_plan"]["plan"] == ["another sentence"]
-    assert steps(plans()) == before
-    assert [step.stage for step in before] == ["restart_etcd"] * 2 + ["restart_api_servers"] * 2 + ["restart_nodes"] * 2
+@pytest.mark.parametrize("wording", ["another sentence", "restart stop start reload: it runs with other inputs"])
+def test_no_decision_depends_on_the_wording_of_a_plan(monkeypatch: pytest.MonkeyPatch, wording: str) -> None:
+    """With all texts of the plans replaced, the hosts still restart in the same order. The second wording is misleading on purpose."""
+
+    def planned_hosts() -> dict[str, Any]:
+        everything = ("etcd", "kube-apiserver", "kube-scheduler", "kubelet")
+        return {
+            "m1": planned_host("m1", outdated=everything),
+            "m2": planned_host("m2", outdated=everything, down=["kube-apiserver"]),
+            "m3": planned_host("m3", outdated=[]),
+            "w1": planned_host("w1", outdated=[], down=["kubelet"]),
+            "w2": planned_host("w2", outdated=["kubelet"]),
+        }
+
+    before = steps(planned_hosts())
+    assert [(step.stage, step.host, step.actions) for step in before] == [
+        ("restart_etcd", "m1", {"etcd": "restart"}),
+        ("restart_etcd", "m2", {"etcd": "restart"}),
+        ("restart_api_servers", "m2", {"kube-apiserver": "start"}),
+        ("restart_api_servers", "m1", {"kube-apiserver": "restart"}),
+        ("restart_controllers", "m1", {"kube-scheduler": "restart"}),
+        ("restart_controllers", "m2", {"kube-scheduler": "restart"}),
+        ("restart_nodes", "m1", {"kubelet": "restart"}),
+        ("restart_nodes", "m2", {"kubelet": "restart"}),
+        ("restart_nodes", "w2", {"kubelet": "restart"}),
+    ]
+
+    component_step = _plan.ComponentStep
+    monkeypatch.setattr(component_step, "__str__", lambda _step: wording)
+    monkeypatch.setattr(_plan, "ComponentStep", lambda verb, target, _reason="": component_step(verb, target, wording))
+    monkeypatch.setattr(_rollout_plan, "CONDITIONS", dict.fromkeys(_rollout_plan.CONDITIONS, wording))
+    reworded = planned_hosts()
+    assert {sentence for role in ("etcd", "masters", "workers") for sentence in reworded["m1"][f"{role}_plan"]["plan"]} == {wording}
+    assert steps(reworded) == before
