@@ -8,10 +8,10 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
 from testinfra.host import Host
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+from tests import certificates
 
 from .hosts import run_command, run_parallel
 
@@ -31,11 +31,16 @@ def expired_copy(pem: str, *, store: _authority.AuthorityStore, authority: str) 
     leaf = x509.load_pem_x509_certificates(pem.encode())[0]
     issuer, key = store.signer(authority)
     end = datetime.datetime.now(tz=datetime.timezone.utc) - datetime.timedelta(days=1)
-    builder = x509.CertificateBuilder(issuer.subject, leaf.subject, leaf.public_key(), x509.random_serial_number())
-    builder = builder.not_valid_before(end - datetime.timedelta(days=365)).not_valid_after(end)
-    for extension in leaf.extensions:
-        builder = builder.add_extension(extension.value, extension.critical)
-    return builder.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM).decode()
+    expired = certificates.build_certificate(
+        leaf.subject,
+        leaf.public_key(),
+        issuer=issuer.subject,
+        signing_key=key,
+        validity=(end - datetime.timedelta(days=365), end),
+        critical=[extension.value for extension in leaf.extensions if extension.critical],
+        noncritical=[extension.value for extension in leaf.extensions if not extension.critical],
+    )
+    return certificates.certificate_pem(expired).decode()
 
 
 def expire_certificates(hosts: Mapping[str, Host], inventory: Path) -> None:

@@ -7,8 +7,6 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import datetime
-import ipaddress
 import json
 import os
 import socket
@@ -22,14 +20,15 @@ from typing import Any
 
 import yaml
 from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
+from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
-from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
+from cryptography.x509.oid import ExtendedKeyUsageOID
 
 from ansible_collections.quorate.kubernetes.lab import paths as lab_paths
 from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _expulsion
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+from tests import certificates
 from tests.integration.module_process import run_module
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -52,53 +51,39 @@ class Authority:
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
-        self.key = ec.generate_private_key(ec.SECP256R1())
-        self.name = _name("kubernetes-ca")
-        builder = _builder(self.name, self.name, self.key.public_key()).add_extension(x509.BasicConstraints(True, None), critical=True)
-        usage = x509.KeyUsage(True, False, False, False, False, True, True, False, False)
-        self.certificate = builder.add_extension(usage, critical=True).sign(self.key, hashes.SHA256())
+        self.key = certificates.make_key()
+        self.name = certificates.distinguished_name("kubernetes-ca")
+        extensions = [x509.BasicConstraints(True, None), x509.KeyUsage(True, False, False, False, False, True, True, False, False)]
+        self.certificate = certificates.build_certificate(
+            self.name, self.key.public_key(), issuer=self.name, signing_key=self.key, validity=_validity(), critical=extensions
+        )
         (folder / "kubernetes").mkdir(parents=True)
         self.path = folder / "kubernetes/ca.crt"
-        self.path.write_bytes(self.certificate.public_bytes(serialization.Encoding.PEM))
+        self.path.write_bytes(certificates.certificate_pem(self.certificate))
         (folder / "kubernetes/ca.key").write_bytes(_pem(self.key))
 
     def issue(self, file: str, *, common_name: str, organization: str = "", address: str = "") -> tuple[Path, Path]:
         """Write a certificate and its key. Return their paths."""
-        key = ec.generate_private_key(ec.SECP256R1())
-        builder = _builder(_name(common_name, organization), self.name, key.public_key())
-        usages = [ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.CLIENT_AUTH]
-        builder = builder.add_extension(x509.ExtendedKeyUsage(usages), critical=False)
+        key = certificates.make_key()
+        extensions: list[x509.ExtensionType] = [x509.ExtendedKeyUsage([ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.CLIENT_AUTH])]
         if address:
-            names = x509.SubjectAlternativeName([x509.IPAddress(ipaddress.ip_address(address))])
-            builder = builder.add_extension(names, critical=False)
+            extensions.append(certificates.alternative_names(address))
+        subject = certificates.distinguished_name(common_name, organization)
+        certificate = certificates.build_certificate(
+            subject, key.public_key(), issuer=self.name, signing_key=self.key, validity=_validity(), noncritical=extensions
+        )
         paths = self.folder / f"{file}.crt", self.folder / f"{file}.key"
-        paths[0].write_bytes(builder.sign(self.key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM))
+        paths[0].write_bytes(certificates.certificate_pem(certificate))
         paths[1].write_bytes(_pem(key))
         return paths
 
 
-def _name(common_name: str, organization: str = "") -> x509.Name:
-    names = [x509.NameAttribute(NameOID.COMMON_NAME, common_name)]
-    if organization:
-        names.append(x509.NameAttribute(NameOID.ORGANIZATION_NAME, organization))
-    return x509.Name(names)
-
-
-def _builder(subject: x509.Name, issuer: x509.Name, public_key: Any) -> x509.CertificateBuilder:
-    now = datetime.datetime.now(tz=datetime.timezone.utc)
-    return (
-        x509.CertificateBuilder()
-        .subject_name(subject)
-        .issuer_name(issuer)
-        .public_key(public_key)
-        .serial_number(x509.random_serial_number())
-        .not_valid_before(now - datetime.timedelta(minutes=5))
-        .not_valid_after(now + datetime.timedelta(days=1))
-    )
+def _validity() -> certificates.Validity:
+    return certificates.around_now(minutes_before=5, hours_after=24)
 
 
 def _pem(key: ec.EllipticCurvePrivateKey) -> bytes:
-    return key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.TraditionalOpenSSL, serialization.NoEncryption())
+    return certificates.key_pem(key, serialization.PrivateFormat.TraditionalOpenSSL)
 
 
 # --- the cluster -------------------------------------------------------------------------------------------------------

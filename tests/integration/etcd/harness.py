@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import base64
 import contextlib
-import datetime
-import ipaddress
 import itertools
 import json
 import os
@@ -21,11 +19,11 @@ from pathlib import Path
 from typing import Any
 
 from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
-from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
+from cryptography.x509.oid import ExtendedKeyUsageOID
 
 from ansible_collections.quorate.kubernetes.lab import paths as lab_paths
+from tests import certificates
 from tests.integration.module_process import run_module
 
 NEWER, OLDER = "3.7.3", "3.6.16"
@@ -42,12 +40,15 @@ def binaries(version: str) -> Path:
 # --- certificates ------------------------------------------------------------------------------------------------------
 
 
+CA_NAME = certificates.distinguished_name("etcd-ca")
+
+
 @dataclass(frozen=True)
 class Authority:
     """A CA that writes its certificates to a directory."""
 
     folder: Path
-    key: ec.EllipticCurvePrivateKey = field(default_factory=lambda: ec.generate_private_key(ec.SECP256R1()))
+    key: ec.EllipticCurvePrivateKey = field(default_factory=certificates.make_key)
 
     @property
     def path(self) -> Path:
@@ -55,43 +56,29 @@ class Authority:
 
     def create(self) -> Authority:
         self.folder.mkdir(parents=True, exist_ok=True)
-        name = _name("etcd-ca")
-        builder = _builder(subject=name, issuer=name, key=self.key).add_extension(
-            x509.BasicConstraints(ca=True, path_length=0), critical=True
+        constraints = x509.BasicConstraints(ca=True, path_length=0)
+        certificate = certificates.build_certificate(
+            CA_NAME, self.key.public_key(), issuer=CA_NAME, signing_key=self.key, validity=_validity(), critical=[constraints]
         )
-        self.path.write_bytes(builder.sign(self.key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM))
+        self.path.write_bytes(certificates.certificate_pem(certificate))
         return self
 
     def issue(self, file: str, *, subject: str, addresses: list[str]) -> None:
         """Write a server certificate and its key, or a client certificate if there are no addresses."""
-        key = ec.generate_private_key(ec.SECP256R1())
+        key, name = certificates.make_key(), certificates.distinguished_name(subject)
         usages = [ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.CLIENT_AUTH] if addresses else [ExtendedKeyUsageOID.CLIENT_AUTH]
-        builder = _builder(subject=_name(subject), issuer=_name("etcd-ca"), key=key).add_extension(
-            x509.ExtendedKeyUsage(usages), critical=False
-        )
+        extensions: list[x509.ExtensionType] = [x509.ExtendedKeyUsage(usages)]
         if addresses:
-            names = x509.SubjectAlternativeName([x509.IPAddress(ipaddress.ip_address(address)) for address in addresses])
-            builder = builder.add_extension(names, critical=False)
-        (self.folder / f"{file}.crt").write_bytes(builder.sign(self.key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM))
-        private = key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
-        (self.folder / f"{file}.key").write_bytes(private)
+            extensions.append(certificates.alternative_names(*addresses))
+        certificate = certificates.build_certificate(
+            name, key.public_key(), issuer=CA_NAME, signing_key=self.key, validity=_validity(), noncritical=extensions
+        )
+        (self.folder / f"{file}.crt").write_bytes(certificates.certificate_pem(certificate))
+        (self.folder / f"{file}.key").write_bytes(certificates.key_pem(key))
 
 
-def _name(common: str) -> x509.Name:
-    return x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, common)])
-
-
-def _builder(*, subject: x509.Name, issuer: x509.Name, key: ec.EllipticCurvePrivateKey) -> x509.CertificateBuilder:
-    now = datetime.datetime.now(datetime.timezone.utc)
-    return (
-        x509.CertificateBuilder()
-        .subject_name(subject)
-        .issuer_name(issuer)
-        .public_key(key.public_key())
-        .serial_number(x509.random_serial_number())
-        .not_valid_before(now - datetime.timedelta(minutes=5))
-        .not_valid_after(now + datetime.timedelta(days=1))
-    )
+def _validity() -> certificates.Validity:
+    return certificates.around_now(minutes_before=5, hours_after=24)
 
 
 # --- processes ---------------------------------------------------------------------------------------------------------

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import contextlib
-import datetime
 import http.server
-import ipaddress
 import json
 import ssl
 import threading
@@ -16,11 +14,9 @@ from typing import Any
 
 import pytest
 from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import ec
-from cryptography.x509.oid import NameOID
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from tests import certificates
 
 
 @dataclass
@@ -216,17 +212,18 @@ def test_warnings_are_stored_without_duplicates() -> None:
 
 def issue(issuer: tuple[x509.Name, Any] | None, name: str) -> tuple[str, str, tuple[x509.Name, Any]]:
     """Certificate and key in PEM, and the subject and key that sign further certificates."""
-    key = ec.generate_private_key(ec.SECP256R1())
-    subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
+    key, subject = certificates.make_key(), certificates.distinguished_name(name)
     signer, signing_key = issuer or (subject, key)
-    now = datetime.datetime.now(tz=datetime.timezone.utc)
-    builder = x509.CertificateBuilder().subject_name(subject).issuer_name(signer).public_key(key.public_key()).serial_number(1 + len(name))
-    builder = builder.not_valid_before(now - datetime.timedelta(minutes=1)).not_valid_after(now + datetime.timedelta(hours=1))
-    builder = builder.add_extension(x509.BasicConstraints(ca=not issuer, path_length=None), critical=True)
-    builder = builder.add_extension(x509.SubjectAlternativeName([x509.IPAddress(ipaddress.ip_address("127.0.0.1"))]), critical=False)
-    certificate = builder.sign(signing_key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM).decode()
-    private = key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()).decode()
-    return certificate, private, (subject, key)
+    certificate = certificates.build_certificate(
+        subject,
+        key.public_key(),
+        issuer=signer,
+        signing_key=signing_key,
+        validity=certificates.around_now(minutes_before=1, hours_after=1),
+        critical=[x509.BasicConstraints(ca=not issuer, path_length=None)],
+        noncritical=[certificates.alternative_names("127.0.0.1")],
+    )
+    return certificates.certificate_pem(certificate).decode(), certificates.key_pem(key).decode(), (subject, key)
 
 
 @contextlib.contextmanager

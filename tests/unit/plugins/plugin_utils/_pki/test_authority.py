@@ -14,6 +14,7 @@ from cryptography import x509
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _x509
+from tests.certificates import build_certificate, distinguished_name
 from tests.signing_program import write_program
 
 NOW = datetime.datetime.now(tz=datetime.timezone.utc)
@@ -180,16 +181,14 @@ def test_warning_for_an_intermediate_ca_without_its_root(pki: Path) -> None:
 def _authority_certificate(
     name: str, public_key: Any, *, issuer: str, key: Any, days: float = 300, may_sign: bool = True
 ) -> x509.Certificate:
-    from cryptography.hazmat.primitives import hashes
-    from cryptography.x509.oid import NameOID
-
-    def named(common_name: str) -> x509.Name:
-        return x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, common_name)])
-
-    builder = x509.CertificateBuilder(named(issuer), named(name), public_key, x509.random_serial_number())
-    end = NOW + datetime.timedelta(days=days)
-    builder = builder.not_valid_before(NOW - datetime.timedelta(days=200)).not_valid_after(end)
-    return builder.add_extension(x509.BasicConstraints(may_sign, None), critical=True).sign(key, hashes.SHA256())
+    return build_certificate(
+        distinguished_name(name),
+        public_key,
+        issuer=distinguished_name(issuer),
+        signing_key=key,
+        validity=(NOW - datetime.timedelta(days=200), NOW + datetime.timedelta(days=days)),
+        critical=[x509.BasicConstraints(may_sign, None)],
+    )
 
 
 @pytest.mark.parametrize(
