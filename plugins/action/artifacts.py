@@ -11,6 +11,7 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression, _observe, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError, Link, Pinned
 from ansible_collections.quorate.kubernetes.plugins.modules.artifacts import ARGUMENT_SPEC
@@ -58,7 +59,7 @@ class ActionModule(_host_action.HostAction):
         if settings["state"] == "fetched" and settings["delivery"] == "push" and not check:
             resolver.cache.pack({entry.digest: entry.source for entry in files}, _compression_for(observation))
         if settings["state"] == "present" and result["plan"]:
-            result["diff"] = {"prepared": "".join(f"{line}\n" for line in result["plan"])}
+            result["diff"] = _diff.of_plan(result["plan"])
             result["changed"] = True
             if not check:
                 self._install(settings, resolver, pinned=pinned, files=files, links=links, task_vars=task_vars, result=result)

@@ -10,6 +10,7 @@ from typing import Any, Optional
 
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model, _plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _observation
@@ -60,7 +61,7 @@ class ActionModule(ActionBase):
         return {
             "changed": bool(words),
             "plan": words,
-            "diff": {"prepared": "".join(f"{word}\n" for word in words)},
+            "diff": _diff.of_plan(words),
             "ansible_facts": {FACT: _facts(store)},
             **({"warnings": warnings} if warnings else {}),
         }

@@ -12,6 +12,7 @@ import time
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Optional
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model, _plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action, _observation
@@ -77,7 +78,7 @@ class ActionModule(_host_action.HostAction):
             if store.exists(authority) or not self._task.check_mode:
                 store.check_signer(authority)
         words = [str(step) for step in steps]
-        report = {"changed": True, "plan": words, "diff": {"prepared": "".join(f"{word}\n" for word in words)}, **known}
+        report = {"changed": True, "plan": words, "diff": _diff.of_plan(words), **known}
         wanted = Wanted(certificates, trust, steps)
         if self._task.check_mode:
             return {**report, "observation": _observation.merged(observation, {"files": _predicted(wanted, store)})}

@@ -17,7 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 
 
 class ActionModule(_host_action.HostAction):
-    """Run the module, unless the facts of the host show that there is nothing to do."""
+    """Run the module, unless the facts of the host show that there are no changes."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         task_vars = task_vars or {}

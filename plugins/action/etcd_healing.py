@@ -13,6 +13,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _healing_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _record, _replacement
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
@@ -83,7 +84,7 @@ class ActionModule(ActionBase):
         except (_local.LocalError, _record.RecordError) as error:
             return {**result, "failed": True, "msg": f"Healing etcd failed on the control node: {error}"}
         plan = found["plan"]
-        return {**result, "changed": bool(plan), "diff": {"prepared": "".join(f"{line}\n" for line in plan)}, **found}
+        return {**result, "changed": bool(plan), "diff": _diff.of_plan(plan), **found}
 
     def _decide(self, watch: Watch, arguments: dict[str, Any]) -> dict[str, Any]:
         views = {str(name): _healing_plan.view_of(answer) for name, answer in arguments["views"].items()}

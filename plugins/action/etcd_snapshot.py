@@ -25,7 +25,7 @@ class ActionModule(_host_action.HostAction):
         arguments = dict(self._task.args)
         folder, keep = str(arguments.pop("destination", None) or ""), int(arguments.pop("destination_keep", None) or 0)
         if folder and _snapshots.is_read_as_inventory(folder, sources=task_vars.get("ansible_inventory_sources") or [], ignored=IGNORED):
-            return {**result, "failed": True, "msg": _refusal(folder)}
+            return {**result, "failed": True, "msg": _inventory_folder_error(folder)}
         fetches = bool(folder) and not self._task.check_mode
         if fetches and self._connection.become:
             # The user that Ansible logs in as cannot read the snapshot itself.
@@ -51,7 +51,7 @@ class ActionModule(_host_action.HostAction):
         return {"fetched": {"path": path, "removed": removed}}
 
 
-def _refusal(folder: str) -> str:
+def _inventory_folder_error(folder: str) -> str:
     return (
         f"Nothing was saved. Ansible reads the files in {folder} as inventory, and a snapshot comes from a host: its content could run commands on the control "
         "node. Add '^snapshots$' to ignore_patterns in the section [inventory] of ansible.cfg, or set etcd_snapshot_destination to a folder outside of the "

@@ -25,13 +25,14 @@ def groups(observation: Mapping[str, Any], *, versions: Mapping[str, str], kinds
     lacks = any(path is None for path in (observation.get("commands") or {}).values())
     other = _upgrade.differs(_upgrade.running_versions(observation), versions)
     quorum = "etcd" in kinds and bool((observation.get("etcd") or {}).get("quorum"))
+    reboot = observation.get("reboot") or {}
     found = {
         "host_lacks_command": lacks,
         "host_runs_firewalld": _fitness.FIREWALLD in (observation.get("unmanaged_services") or ()),
         "host_other_version": other,
         "etcd_with_quorum": quorum,
         _groups.MASTERS: "master" in kinds,
-        _groups.REBOOT_PLANNED: bool((observation.get("reboot") or {}).get("planned")),
+        _groups.REBOOT_INTERRUPTED: bool(reboot.get("planned") or reboot.get("rebooted")),
     }
     return [name for name, joins in found.items() if joins]
 
@@ -46,9 +47,9 @@ class ActionModule(_host_action.HostAction):
         result: dict[str, Any] = super().run(tmp, task_vars)
         arguments = {**self._task.args}
         versions = arguments.pop("versions", None) or {}
-        asked = time.time()
+        sent_at = time.time()
         result.update(self._execute_module("quorate.kubernetes.host_facts", module_args=arguments, task_vars=task_vars))
-        answered = time.time()
+        received_at = time.time()
         observation = (result.get("ansible_facts") or {}).get(_observation.FACT)
         if observation:
             hosts = (task_vars.get("cluster_topology") or {}).get("hosts") or {}
@@ -56,7 +57,7 @@ class ActionModule(_host_action.HostAction):
             # The host read its clock between these two times.
             clock = observation.pop("clock")
             observation["run"] = _observation.run_of(task_vars)
-            observation["clock_skew"] = round(min(0.0, clock - asked) or max(0.0, clock - answered), 3)
+            observation["clock_skew"] = round(min(0.0, clock - sent_at) or max(0.0, clock - received_at), 3)
             result["warnings"] = [f"{task_vars['inventory_hostname']}: {warning}" for warning in _fitness.warnings(observation)]
             result.update(_groups.add_to_groups(task_vars, groups(observation, versions=versions, kinds=kinds)))
         return result

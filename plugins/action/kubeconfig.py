@@ -11,6 +11,7 @@ from typing import Any, Optional
 
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
@@ -61,7 +62,7 @@ class ActionModule(ActionBase):
         return {
             "changed": bool(plan),
             "plan": plan,
-            "diff": {"prepared": "".join(f"{words}\n" for words in plan)},
+            "diff": _diff.of_plan(plan),
             "path": path,
             "not_after": "" if reasons and self._task.check_mode else _kubeconfig.expiry_day(_local.read(path)),
         }

@@ -12,6 +12,7 @@ from typing import Any, Optional
 
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _reset_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
 
@@ -43,7 +44,7 @@ class ActionModule(ActionBase):
         arguments = _arguments.validated(self, ARGUMENT_SPEC)
         moves = backup_names(arguments["paths"], now=time.time())
         plan = [f"rename {path} to {target}" for path, target in moves.items()]
-        result.update(changed=bool(plan), plan=plan, backed_up={}, diff={"prepared": "".join(f"{line}\n" for line in plan)})
+        result.update(changed=bool(plan), plan=plan, backed_up={}, diff=_diff.of_plan(plan))
         for path, target in ({} if self._task.check_mode else moves).items():
             try:
                 os.rename(path, target)

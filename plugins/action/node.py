@@ -45,7 +45,7 @@ def is_satisfied(arguments: Mapping[str, Any], observed: Mapping[str, Mapping[st
 
 
 class ActionModule(_api.ApiAction):
-    """Send a client certificate to the host, unless the facts show that there is nothing to do."""
+    """Send a client certificate to the host, unless the facts show that there are no changes."""
 
     GROUP = _api.NODE_OPERATORS
 

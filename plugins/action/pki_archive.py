@@ -10,6 +10,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _x509
@@ -47,7 +48,7 @@ class ActionModule(ActionBase):
                 "failed": True,
                 "msg": f"Saving {arguments['pki_directory']} in {path} failed: {error} No archive was deleted.",
             }
-        return {**result, **found, "path": path, "diff": {"prepared": "".join(f"{line}\n" for line in found["plan"])}}
+        return {**result, **found, "path": path, "diff": _diff.of_plan(found["plan"])}
 
     def _save(self, path: str, arguments: dict[str, Any]) -> dict[str, Any]:
         if not _x509.HAS_LIBRARY:

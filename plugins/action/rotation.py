@@ -11,6 +11,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
@@ -105,7 +106,7 @@ class ActionModule(ActionBase):
             "postponed": postponed,
             "next": {name: rotation.next_stage(name) for name in names},
             "plan": words,
-            "diff": {"prepared": "".join(f"{word}\n" for word in words)},
+            "diff": _diff.of_plan(words),
             **({"warnings": [warning]} if warning else {}),
         }
 

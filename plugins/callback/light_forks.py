@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: light_forks
 type: aggregate
-short_description: Save work of Ansible on the control node
+short_description: Reduce the CPU time that Ansible uses on the control node
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
@@ -19,7 +19,7 @@ description:
   - Each run packs the modules that it sends. With this callback and ansible-core 2.19 or later, those of this collection are kept in C(__pycache__).
   - Ansible copies all facts of a host for each task. With this callback, it does not copy C(host_observation).
   - Garbage collection touches all inherited objects. So memory is copied that could have stayed shared. Most of these processes end before they
-    have any garbage, so this callback makes the collection a hundred times less frequent.
+    have any garbage, so this callback makes garbage collection a hundred times less frequent.
   - It does not change any result.
 requirements:
   - Enable it, as C(ansible.cfg) of this collection does with C(callbacks_enabled = quorate.kubernetes.light_forks).

@@ -10,7 +10,9 @@ short_description: Write registries, a proxy and runtime classes in the format o
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Converts the settings that have one name for all container runtimes. The options are described in the role container_runtime.
+  - The role container_runtime takes registries, a proxy and runtime classes in the same format for containerd, CRI-O and Docker. This filter
+    converts them to the settings and files of one runtime.
+  - The role describes the format of the options.
 positional: _input
 options:
   _input:

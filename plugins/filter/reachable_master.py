@@ -10,8 +10,8 @@ short_description: Choose the master that runs changes of nodes
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Use it for C(delegate_to) in tasks that label, drain, uncordon or remove nodes. Workers must not get their client certificate, because it may
-    change every node.
+  - Use it for C(delegate_to) in tasks that label, drain, uncordon or remove nodes. These tasks send a client certificate that can change
+    every node to the host that runs them. So they must not run on a worker.
   - It returns the first master that was reachable in this run. If none was, it returns the first master, and the task fails there.
 positional: _input, groups
 options:

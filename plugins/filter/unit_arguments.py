@@ -17,7 +17,7 @@ positional: _input
 options:
   _input:
     description:
-      - The flags, by name without dashes.
+      - The flags, by name without the leading C(--).
     type: dict
     required: true
 """

@@ -6,9 +6,11 @@
 from __future__ import annotations
 
 import atexit
+import contextlib
 import functools
 import gc
 import zipimport
+from collections.abc import Iterator, Mapping
 from typing import Any, Optional
 
 from ansible.module_utils.basic import AnsibleModule
@@ -35,7 +37,24 @@ class HostModule(AnsibleModule):
     def log(self, msg: Any, log_args: Optional[dict[str, Any]] = None) -> None:
         """Write nothing. AnsibleModule logs everything through this method, also its arguments."""
 
+    @contextlib.contextmanager
+    def failing_on(self, *errors: type[Exception], prefix: str = "", result: Optional[Mapping[str, Any]] = None) -> Iterator[None]:
+        """Fail the module if the block raises one of these errors.
+
+        Args:
+            errors: the expected exception classes. Any other exception is a bug and keeps its traceback.
+            prefix: what failed. The message is C(prefix: error), or only the error.
+            result: a partial result to return with the failure. The block may still add to it.
+        """
+        try:
+            yield
+        except errors as error:
+            self.fail_json(msg=f"{prefix}: {error}" if prefix else str(error), **(result or {}))
+
     def exit_json(self, **kwargs: Any) -> None:
+        """End the module. A result with C(failed) and C(msg) fails it."""
+        if kwargs.pop("failed", False):
+            self.fail_json(**kwargs)
         super().exit_json(**{"invocation": NO_ARGUMENTS, **kwargs})
 
     def fail_json(self, msg: str, **kwargs: Any) -> None:

@@ -13,7 +13,8 @@ author: quorate.kubernetes contributors (@quorate)
 description:
   - Kubernetes gives each pod the CA bundle of the API servers, from the ConfigMap C(kube-root-ca.crt) of its namespace. Most programs read it only when
     they start.
-  - The module waits until each namespace has the current bundle. Then it returns the workloads with pods that have started before.
+  - The module waits until each namespace has the current bundle. Then it returns the workloads with pods that started before their namespace
+    had this bundle.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
   - quorate.kubernetes._attributes.action
@@ -109,7 +110,7 @@ def main() -> None:
     }
     module = _module.HostModule(argument_spec=spec, supports_check_mode=True)
     wanted = (_files.read_file(module.params["bundle"]) or b"").decode().strip()
-    try:
+    with module.failing_on(_client.KubernetesError):
         client = _client.client_of(module.params)
 
         def outdated_namespaces() -> list[str]:
@@ -122,8 +123,6 @@ def main() -> None:
             )
         written = {name: time for name, (_bundle, time) in bundles(client).items()}
         workloads = outdated(client.collection(_client.PODS.path()), written)
-    except _client.KubernetesError as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=False, workloads=workloads)
 
 

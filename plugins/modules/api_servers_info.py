@@ -124,11 +124,9 @@ def _too_old(params: Mapping[str, Any], *, check_mode: bool) -> str:
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True, required_by={"at_least": ["certificate", "key"]})
     servers = ApiServers(module.params["servers"], module.params["ca"])
-    try:
+    with module.failing_on(_host.HostError, _version.VersionError, KeyError, ValueError, prefix="Asking the API servers failed"):
         _host.wait_until(servers.are_ready, timeout=module.params["wait"])
         too_old = _too_old(module.params, check_mode=module.check_mode)
-    except (_host.HostError, _version.VersionError, KeyError, ValueError) as error:
-        module.fail_json(msg=f"Asking the API servers failed: {error}")
     if too_old:
         module.fail_json(msg=too_old, servers=servers.causes)
     problem = _api_servers.stop_problem(servers.causes)

@@ -14,10 +14,11 @@ description:
   - Installs files from official releases, a mirror or a local directory. Each version has its own directory on the host. Older versions stay.
   - A file is downloaded only if its digest is known from O(digests) or O(lock_file), or if O(accept_unpinned) names its package. A
     file with another digest stops the play.
-  - The lock file pins the SHA-256 of each file. A file that is not in it is added when it is used for the first time.
+  - The lock file pins the SHA-256 of each file. When a file is used for the first time, the module adds its SHA-256 to the lock file.
+    This applies to files known from O(digests), accepted by O(accept_unpinned), or taken from a local directory.
   - The control node downloads, verifies and compresses the files. It sends one bundle with the files that the host lacks.
   - The host unpacks the bundle to temporary names and verifies each file. Only then does it rename all of them.
-  - If the fact C(host_observation) shows that there is nothing to do, the host is not contacted.
+  - If the fact C(host_observation) shows that there are no changes, the host is not contacted.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action
@@ -428,11 +429,8 @@ def _run(module: _module.HostModule) -> dict[str, Any]:
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    result: dict[str, Any] = {}
-    try:
+    with module.failing_on(_host.HostError):
         result = _run(module)
-    except _host.HostError as error:
-        module.fail_json(msg=str(error))
     module.exit_json(**result)
 
 

@@ -16,7 +16,8 @@ description:
   - The module runs on the control node. No host is contacted.
   - Each authority is a directory. C(ca.crt) holds the signing certificate, followed by its intermediates if there are any. C(ca.key) is
     its key. C(trusted.crt) is the bundle that hosts trust. C(former.crt) may hold authorities that the hosts used before.
-  - To use your own authority, put its C(ca.crt) and C(ca.key) there. Without C(ca.key) nothing can be signed or renewed.
+  - To use your own authority, put its C(ca.crt) and C(ca.key) there.
+  - An executable file C(sign) in that directory can sign instead of C(ca.key). Without either of them, no certificate can be issued or renewed.
   - Without your own C(trusted.crt), hosts trust only the first certificate of C(ca.crt) and nothing above it. Do not add the root CA of a
     company to C(trusted.crt). Every certificate below that root could then log in as any user.
   - Still include the full chain up to the root in C(ca.crt). Programs that use OpenSSL need it.

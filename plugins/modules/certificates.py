@@ -20,7 +20,7 @@ description:
   - A new key is also generated if the certificate was for another name, such as on a cloned host. The old key stays in use until the new
     certificate is installed.
   - The module also writes CA bundles.
-  - If the fact C(host_observation) shows that there is nothing to do, the host is not contacted.
+  - If the fact C(host_observation) shows that there are no changes, the host is not contacted.
   - M(quorate.kubernetes.authorities) creates the authorities.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
@@ -353,15 +353,13 @@ class CertificatesOnHost:
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    try:
+    with module.failing_on(_host.HostError, _model.CertificateError):
         host = CertificatesOnHost(module.params)
         result: dict[str, Any] = {"changed": False}
         if module.params["state"] != "observed" and not module.check_mode:
             with _files.locked("certificates"):
                 result = host.requested() if module.params["state"] == "requested" else host.present()
         result["observation"] = _observe.observe()
-    except (_host.HostError, _model.CertificateError) as error:
-        module.fail_json(msg=str(error))
     module.exit_json(**result)
 
 

@@ -31,7 +31,8 @@ options:
     default: [nodes, leaders, risks]
   etcd_endpoints:
     description:
-      - Client URLs of etcd members, to read the state of etcd too. The host has to be a member itself, because it needs the certificate of the operator.
+      - Client URLs of etcd members, to read the state of etcd too.
+      - The host has to be a member itself, because the module uses the client certificate C(/etc/etcd/pki/operator.crt).
     type: list
     elements: str
     default: []
@@ -61,7 +62,7 @@ servers:
   returned: success
   type: dict
   contains:
-    version: {description: Its version. Empty if it does not respond., returned: always, type: str, sample: 1.37.1}
+    version: {description: Its version. Empty if it is not ready., returned: always, type: str, sample: 1.37.1}
     cause: {description: Why it is not ready. Empty if it is ready., returned: always, type: str}
 nodes:
   description: The nodes, as M(quorate.kubernetes.nodes_info) returns them.
@@ -269,10 +270,8 @@ def run(parameters: Mapping[str, Any]) -> dict[str, Any]:
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    try:
+    with module.failing_on(_kubernetes_client.KubernetesError):
         result = run(module.params)
-    except _kubernetes_client.KubernetesError as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=False, **result)
 
 

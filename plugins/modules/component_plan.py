@@ -31,7 +31,7 @@ options:
   group:
     description:
       - Prefix of a group that the host joins. The name of the group ends with RV(action), such as C(nodes_restart).
-      - A host with nothing to do joins no such group.
+      - A host with no changes joins no such group.
     type: str
   groups:
     description:

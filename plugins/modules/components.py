@@ -18,7 +18,7 @@ description:
   - Files are written with fsync and rename. After a crash, a file has either its old or its new content.
   - If a component does not become ready with new inputs, the module restores the previous inputs and starts it again. Then it fails and
     reports the cause.
-  - If the fact C(host_observation) shows that there is nothing to do, the host is not contacted.
+  - If the fact C(host_observation) shows that there are no changes, the host is not contacted.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action
@@ -254,7 +254,7 @@ observation:
   returned: when the host was contacted
   type: dict
 executions:
-  description: V(0), because the fact C(host_observation) has shown that there is nothing to do.
+  description: V(0), because the fact C(host_observation) has shown that there are no changes.
   returned: when the host was not contacted
   type: int
 failure:

@@ -11,8 +11,8 @@ short_description: Check whether the components of a host are ready
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Checks every component that M(quorate.kubernetes.components) has installed on the host, with the readiness checks of its definition. Disabled
-    units are ignored, and those that wait for their timer.
+  - Checks every component that M(quorate.kubernetes.components) has installed on the host, with the readiness checks of its definition.
+  - It ignores disabled units. It also ignores inactive units that only a timer starts, such as C(etcd-snapshot).
   - Use it with O(required) and O(wait) after a reboot.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
@@ -133,10 +133,8 @@ def main() -> None:
     wait = 0.0 if module.check_mode else module.params["wait"]
     names = module.params["names"]
     components = Components({name: record for name, record in _observe.read_records().items() if names is None or name in names})
-    try:
+    with module.failing_on(_host.HostError, prefix="Checking the components failed"):
         ready = _host.wait_until(components.are_ready, timeout=wait, poll=POLL_SECONDS)
-    except _host.HostError as error:
-        module.fail_json(msg=f"Checking the components failed: {error}")
     result: dict[str, Any] = {"components": components.causes}
     if module.params["required"] and not ready:
         module.fail_json(msg=problem(components.causes, wait=wait), **result)

@@ -11,8 +11,9 @@ short_description: Encrypt stored objects with the current key
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Writes all objects of some resources again, without changing them. An API server then encrypts those that are stored with an older key, or without
-    one. It decrypts those of resources that are no longer encrypted. It does not write the others.
+  - Sends an update without changes to the API server for each object of O(resources) and O(paths).
+  - The API server then encrypts objects that are stored with an older key or unencrypted. It decrypts objects of resources that are no longer encrypted.
+  - If an object is already stored as configured, the API server does not write it to etcd again.
   - Run it after every API server encrypts with the new key. An object that changes at the same time is encrypted with it anyway.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes

@@ -213,12 +213,10 @@ class EtcdAccess:
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    try:
+    with module.failing_on(_model.EtcdError, _access_plan.AccessError, _host.HostError, prefix="Setting users and roles of etcd failed"):
         access = EtcdAccess(module.params, check_mode=module.check_mode)
         if not module.check_mode:
             access.apply()
-    except (_model.EtcdError, _access_plan.AccessError, _host.HostError) as error:
-        module.fail_json(msg=f"Setting users and roles of etcd failed: {error}")
     module.exit_json(changed=bool(access.steps), plan=[str(step) for step in access.steps], diff=access.diff())
 
 

@@ -59,7 +59,9 @@ hosts:
   type: dict
   contains:
     action:
-      description: V(bootstrap) for a new cluster, V(keep) to start with the existing data, or V(join).
+      description:
+        - V(bootstrap) for a new cluster, V(keep) to start with the existing data, V(join), or V(refuse) if the host must not start etcd.
+        - Only hosts outside the play can have V(refuse). For a host of the play, the module fails instead.
       returned: success
       type: str
       sample: bootstrap

@@ -101,14 +101,12 @@ def main() -> None:
     module = _module.HostModule(argument_spec=_client.ETCD_ARGUMENTS, supports_check_mode=True)
     found: Counts = Counter()
     start: Optional[str] = PREFIX
-    try:
+    with module.failing_on(_model.EtcdError, ValueError, prefix="Reading the values of Kubernetes from etcd failed"):
         client = _client.EtcdClient(_client.Connection.of(module.params))
         endpoint = client.quorum_endpoint()
         while start:
             counts, start = page(client, endpoint, start)
             found += counts
-    except (_model.EtcdError, ValueError) as error:
-        module.fail_json(msg=f"Reading the values of Kubernetes from etcd failed: {error}")
     module.exit_json(changed=False, **summary(found))
 
 

@@ -134,11 +134,9 @@ class EtcdInfo:
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    try:
+    with module.failing_on(_model.EtcdError, _host.HostError, prefix="Reading etcd failed"):
         info = EtcdInfo(module.params)
         result = info.read()
-    except (_model.EtcdError, _host.HostError) as error:
-        module.fail_json(msg=f"Reading etcd failed: {error}")
     for alarm in info.alarms:
         module.warn(f"etcd has the alarm {alarm}. See the playbook maintain_etcd.")
     module.exit_json(changed=False, **result)

@@ -224,12 +224,10 @@ def _table(cluster: _model.Cluster) -> str:
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    try:
+    with module.failing_on(_model.EtcdError, _maintenance_plan.MaintenanceRefused, _host.HostError, prefix="Maintaining etcd failed"):
         maintenance = EtcdMaintenance(module.params)
         if not module.check_mode:
             maintenance.apply()
-    except (_model.EtcdError, _maintenance_plan.MaintenanceRefused, _host.HostError) as error:
-        module.fail_json(msg=f"Maintaining etcd failed: {error}")
     plan = [str(step) for step in maintenance.steps]
     module.exit_json(changed=bool(plan), plan=plan, cluster=_client.describe(maintenance.cluster), diff=maintenance.diff())
 

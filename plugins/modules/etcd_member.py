@@ -47,8 +47,9 @@ options:
   members:
     description:
       - Names of all members that the cluster should have.
-      - When a member is added, learners with other names are removed. An interrupted run can leave them behind.
-      - If this option is omitted, running learners are promoted instead.
+      - When a member is added, the module first handles learners that an interrupted run left behind. It promotes those that are running and
+        in this list, and removes all others.
+      - If this option is omitted, it promotes all running learners, and removes only those that are not running.
       - Once exactly these members are voters, no change follows. The module then waits only until the new voter is ready.
     type: list
     elements: str
@@ -146,7 +147,7 @@ cluster:
 import os
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _member_plan, _model, _quorum
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
 
@@ -259,7 +260,7 @@ class EtcdMember:
         if cluster is None or entry is None or not lives(cluster):
             cause = cluster.of(entry).cause if cluster and entry else "the member list could not be read"
             raise _model.EtcdError(
-                f"{entry.label if entry else f'{identity:x}'} gets no vote: it did not respond within {timeout:g} s ({cause}). It stays a learner, so the "
+                f"{entry.label if entry else f'{identity:x}'} was not promoted: it did not respond within {timeout:g} s ({cause}). It stays a learner, so the "
                 "quorum has not changed. Check etcd on its host and run again."
             )
         self._retry(["member", "promote", f"{identity:x}"], lambda: self._is_voter(identity), of_leader=True)
@@ -282,7 +283,7 @@ class EtcdMember:
         if not _host.wait_until(ready, timeout=timeout + seconds, poll=_client.POLL_SECONDS, lasting=seconds):
             without_break = f" for {seconds:g} s without a break" if seconds else ""
             raise _model.EtcdError(
-                f"{name} has its vote, but within {timeout + seconds:g} s it was not ready{without_break}. Seen last: {cause} Check etcd on its host "
+                f"{name} was promoted, but within {timeout + seconds:g} s it was not ready{without_break}. Seen last: {cause} Check etcd on its host "
                 "before you change anything else."
             )
 
@@ -304,7 +305,7 @@ class EtcdMember:
         return _member_plan.initial_cluster(self.cluster, steps, name=self._params["name"], peers=self._params["peer_urls"])
 
 
-def _diff(before: Optional[_model.Cluster], after: Optional[_model.Cluster], plan: list[str]) -> dict[str, str]:
+def _members_diff(before: Optional[_model.Cluster], after: Optional[_model.Cluster], plan: list[str]) -> dict[str, str]:
     """The member list before and after the task. In check mode, the planned steps."""
     texts = [
         "".join(f"{member.label} {'learner' if member.learner else 'voter'} {' '.join(member.peers)}\n" for member in one.members)
@@ -324,7 +325,7 @@ def predict(module: _module.HostModule) -> None:
     """Exit with the expected result for a fresh host in check mode."""
     params = module.params
     plan = _member_plan.check_mode_steps(params["name"], learner=params["state"] == "learner", replaces=params["replaces"])
-    module.exit_json(changed=True, plan=plan, initial_cluster="", cluster={}, diff={"prepared": "".join(f"{line}\n" for line in plan)})
+    module.exit_json(changed=True, plan=plan, initial_cluster="", cluster={}, diff=_diff.of_plan(plan))
 
 
 def main() -> None:
@@ -332,12 +333,15 @@ def main() -> None:
     if module.check_mode and module.params["state"] != "absent" and not os.path.exists(module.params["certificate"]):
         predict(module)
     member = EtcdMember(module.params)
-    try:
+    with module.failing_on(
+        _model.EtcdError,
+        _member_plan.Refused,
+        _host.HostError,
+        prefix=f"Making {module.params['name']} {module.params['state']} in etcd failed",
+    ):
         steps = member.plan()
         before = member.cluster
         plan = [str(step) for step in steps] if module.check_mode else member.apply_all() if steps else []
-    except (_model.EtcdError, _member_plan.Refused, _host.HostError) as error:
-        module.fail_json(msg=f"Making {module.params['name']} {module.params['state']} in etcd failed: {error}")
     result: dict[str, Any] = {
         "changed": bool(plan),
         "plan": plan,
@@ -346,7 +350,7 @@ def main() -> None:
     if member.moved_to:
         result["data_moved_to"] = member.moved_to
     cluster = _client.describe(member.cluster) if member.cluster else {}
-    module.exit_json(cluster=cluster, diff=_diff(before, member.cluster, plan), **result)
+    module.exit_json(cluster=cluster, diff=_members_diff(before, member.cluster, plan), **result)
 
 
 if __name__ == "__main__":

@@ -29,7 +29,7 @@ options:
       - The action to check.
       - V(restart) is allowed if the healthy voters without this member still have quorum. Alarms prevent it, except those in O(ignore_alarms).
       - V(remove) is allowed if the remaining members have a quorum of healthy voters. One of two voters is removed only with O(force).
-        O(also_leaving) are removed after it.
+        The check also covers the later removal of the members in O(also_leaving).
       - V(add) is allowed if all voters are healthy and no other member is joining.
       - V(confirm) succeeds if the member is ready after its restart, and all members agree on leader and term. Alarms prevent it, except those in
         O(ignore_alarms).
@@ -228,13 +228,15 @@ class EtcdQuorum:
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
     guard = EtcdQuorum(module.params, check_mode=module.check_mode)
-    try:
+    with module.failing_on(
+        _model.EtcdError,
+        _host.HostError,
+        prefix=f"Asking etcd whether {module.params['action']} of {module.params['name']} is allowed failed",
+    ):
         result = guard.answer()
         if module.params["required"] and not result["allowed"]:
             module.fail_json(msg=result["explanation"], **result)
         transferee = guard.transfer_leadership(apply=not module.check_mode) if result["allowed"] else None
-    except (_model.EtcdError, _host.HostError) as error:
-        module.fail_json(msg=f"Asking etcd whether {module.params['action']} of {module.params['name']} is allowed failed: {error}")
     if transferee:
         result["new_leader"] = transferee
     module.exit_json(changed=transferee is not None, **result)

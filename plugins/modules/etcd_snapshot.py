@@ -373,12 +373,16 @@ def main() -> None:
     needs = ["initial_cluster", "name", "peer_urls", "token"]
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True, required_if=[("state", "restored", needs)])
     snapshot = EtcdSnapshot(module.params)
-    try:
+    with module.failing_on(
+        _model.EtcdError,
+        _snapshot_plan.SnapshotError,
+        _host.HostError,
+        OSError,
+        prefix=f"The snapshot {snapshot.path} cannot be {module.params['state']}",
+    ):
         changed, words = run(module, snapshot)
         if module.params["readable_copy"]:
             snapshot.copy_for_login(module.params["readable_copy"])
-    except (_model.EtcdError, _snapshot_plan.SnapshotError, _host.HostError, OSError) as error:
-        module.fail_json(msg=f"The snapshot {snapshot.path} cannot be {module.params['state']}: {error}")
     result: dict[str, Any] = {"changed": changed, "path": snapshot.path, "diff": {"before": "", "after": f"{words}\n" if words else ""}}
     if snapshot.facts:
         result["snapshot"] = snapshot.facts

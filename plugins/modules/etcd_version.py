@@ -136,12 +136,12 @@ class EtcdVersion:
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    try:
+    with module.failing_on(
+        _model.EtcdError, _version.VersionError, _host.HostError, prefix=f"etcd cannot be changed to version {module.params['target']}"
+    ):
         version = EtcdVersion(module.params)
         if not module.check_mode:
             version.apply()
-    except (_model.EtcdError, _version.VersionError, _host.HostError) as error:
-        module.fail_json(msg=f"etcd cannot be changed to version {module.params['target']}: {error}")
     plan = [sentence for _arguments, sentence in version.steps]
     result: dict[str, Any] = {"changed": bool(plan), "plan": plan, "diff": {"before": "", "after": "".join(f"{line}\n" for line in plan)}}
     module.exit_json(

@@ -7,12 +7,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: expelled_nodes
-short_description: Revoke the access of compromised nodes to the Kubernetes API
+short_description: Delete compromised nodes and their pods once the API servers deny them
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - First waits until each API server refuses the users of the nodes. For this test, the control node signs certificates for the same users.
-  - Then deletes the Node objects, their pods and their certificate signing requests. The nodes are not contacted, and pods get no grace period.
+  - The module does not revoke access. Configure the API servers to deny the nodes first, with P(quorate.kubernetes.authorization_config#filter).
+  - The module waits until each running API server denies the users of the nodes. For this test, the control node signs certificates for the same users.
+  - Then it deletes the Node objects, their pods and their certificate signing requests. The nodes are not contacted, and pods get no grace period.
   - The tokens of service accounts become invalid together with the pods that they were issued for.
   - Returns the Secrets that the pods had access to, and what has to be rotated.
 extends_documentation_fragment:
@@ -28,7 +29,7 @@ options:
     required: true
   servers:
     description:
-      - URL of each API server that has to refuse the nodes, by name.
+      - URL of each API server that has to deny the nodes, by name.
     type: dict
     required: true
   users:
@@ -55,7 +56,7 @@ options:
         required: true
   wait_timeout:
     description:
-      - Seconds to wait until all API servers refuse the nodes. API servers reload their configuration at least once a minute.
+      - Seconds to wait until all API servers deny the nodes. API servers reload their configuration at least once a minute.
     type: int
     default: 90
 seealso:
@@ -65,7 +66,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Revoke the access of a node
+- name: Wait until the API servers deny a node, then delete it and its pods
   quorate.kubernetes.expelled_nodes:
     names: [w2]
     servers:
@@ -112,7 +113,7 @@ from collections.abc import Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _expulsion
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _drain_apply
 
@@ -223,7 +224,7 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     objects = nodes.objects()
     if not check_mode:
         nodes.delete(objects.values())
-    diff = {"prepared": "".join(f"{words}\n" for words in objects)}
+    diff = _diff.of_plan(objects)
     return {"changed": bool(objects), "plan": list(objects), "diff": diff, "waiting": [], **nodes.exposed()}
 
 
@@ -237,12 +238,8 @@ def _failure(waiting: list[str], seconds: int) -> dict[str, Any]:
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    try:
+    with module.failing_on(_client.KubernetesError):
         result = run(module.params, check_mode=module.check_mode)
-    except _client.KubernetesError as error:
-        module.fail_json(msg=str(error))
-    if result.pop("failed", False):
-        module.fail_json(**result)
     module.exit_json(**result)
 
 

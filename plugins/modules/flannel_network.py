@@ -97,12 +97,12 @@ class FlannelNetwork:
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    try:
+    with module.failing_on(
+        _model.EtcdError, _flannel.FlannelError, _host.HostError, prefix="Storing flannel's network configuration failed"
+    ):
         network = FlannelNetwork(module.params, check_mode=module.check_mode)
         if not module.check_mode:
             network.apply()
-    except (_model.EtcdError, _flannel.FlannelError, _host.HostError) as error:
-        module.fail_json(msg=f"Storing flannel's network configuration failed: {error}")
     module.exit_json(changed=network.differs, key=network.key, diff=network.diff())
 
 

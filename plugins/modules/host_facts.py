@@ -90,7 +90,7 @@ options:
   reboot:
     description:
       - Whether to find out if the host has to reboot. This takes some seconds on hosts with C(dnf).
-      - A host that an interrupted run of the playbook C(reboot) has left to reboot joins the group C(reboot_planned).
+      - A host that an interrupted run of the playbook C(reboot) has not finished joins the group C(reboot_interrupted).
     type: bool
     default: false
   versions:
@@ -185,7 +185,8 @@ ansible_facts:
           type: dict
         reboot:
           description:
-            - Why the host has to reboot, and whether the playbook C(reboot) has planned that. C(boot) changes with each boot. Null without O(reboot).
+            - Why the host has to reboot. C(boot) changes with each boot. Null without O(reboot).
+            - C(planned) is true if the playbook C(reboot) was interrupted before the reboot of the host, and C(rebooted) if after it.
           returned: always
           type: dict
           sample: {reasons: [kernel 6.1.0-30-amd64 was installed after the last boot], planned: false, boot: 8ff1a2c4-6d5e-4b7a 12}
@@ -297,6 +298,9 @@ def observe(params: dict[str, Any]) -> dict[str, Any]:
 
 def _platform() -> dict[str, str]:
     machine = platform.machine()
+    # The 32-bit Raspberry Pi OS boots a 64-bit kernel, but has no libraries for 64-bit programs.
+    if machine in ARCHITECTURES and sys.maxsize < 2**32:
+        machine = f"32-bit {machine}"
     return {
         "architecture": ARCHITECTURES.get(machine, machine),
         "kernel": platform.release(),
@@ -427,10 +431,8 @@ def etcd_quorum(url: str = ETCD_HEALTH, pki: str = ETCD_PKI) -> bool:
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    try:
+    with module.failing_on(_host.HostError, OSError, prefix="Observing this host failed"):
         observation = observe(module.params)
-    except (_host.HostError, OSError) as error:
-        module.fail_json(msg=f"Observing this host failed: {error}")
     module.exit_json(changed=False, ansible_facts={"host_observation": observation})
 
 

@@ -93,7 +93,7 @@ foreign:
 from contextlib import ExitStack
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
 from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _reset_apply, _reset_observe, _reset_plan
 
@@ -169,7 +169,7 @@ def work(reset: HostReset, *, apply: bool, result: dict[str, Any]) -> None:
             locks.enter_context(_files.locked(name))
         steps = reset.plan()
         plan = [str(step) for step in steps]
-        result.update(plan=plan, changed=bool(steps), diff={"prepared": "".join(f"{line}\n" for line in plan)})
+        result.update(plan=plan, changed=bool(steps), diff=_diff.of_plan(plan))
         if apply:
             try:
                 reset.apply(steps)
@@ -180,16 +180,14 @@ def work(reset: HostReset, *, apply: bool, result: dict[str, Any]) -> None:
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
     reset = HostReset(module.params)
-    result: dict[str, Any] = {"changed": False, "plan": []}
-    try:
+    result: dict[str, Any] = {"changed": False, "plan": [], "backed_up": reset.backed_up}
+    with module.failing_on(_host.HostError, _reset_plan.ResetError, prefix="Resetting this host failed", result=result):
         work(reset, apply=not module.check_mode, result=result)
-    except (_host.HostError, _reset_plan.ResetError) as error:
-        module.fail_json(msg=f"Resetting this host failed: {error}", backed_up=reset.backed_up, **result)
     for warning in reset.warnings:
         module.warn(warning)
     for directory, names in reset.foreign.items():
         module.warn(f"{directory} is kept, because it has files that the collection did not create: {', '.join(names)}.")
-    module.exit_json(backed_up=reset.backed_up, foreign=reset.foreign, **result)
+    module.exit_json(foreign=reset.foreign, **result)
 
 
 if __name__ == "__main__":

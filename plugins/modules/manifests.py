@@ -360,14 +360,10 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    try:
+    with module.failing_on(_client.KubernetesError, _manifests_plan.ManifestError):
         result = run(module.params, check_mode=module.check_mode)
-    except (_client.KubernetesError, _manifests_plan.ManifestError) as error:
-        module.fail_json(msg=str(error))
     for warning in result.pop("warnings", []):
         module.warn(warning)
-    if result.pop("failed", False):
-        module.fail_json(**result)
     module.exit_json(**result)
 
 

@@ -87,6 +87,7 @@ options:
   wait_ready:
     description:
       - Names of nodes. The module waits until they are ready.
+      - Only with O(state=present) and O(state=uncordoned).
     type: list
     elements: str
     default: []
@@ -443,12 +444,8 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    try:
+    with module.failing_on(_client.KubernetesError, _node_plan.NodeError):
         result = run(module.params, check_mode=module.check_mode)
-    except (_client.KubernetesError, _node_plan.NodeError) as error:
-        module.fail_json(msg=str(error))
-    if result.pop("failed", False):
-        module.fail_json(**result)
     module.exit_json(**result)
 
 

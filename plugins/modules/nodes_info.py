@@ -86,10 +86,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 
 def main() -> None:
     module = _module.HostModule(argument_spec=_client.API_OPTIONS, supports_check_mode=True)
-    try:
+    with module.failing_on(_client.KubernetesError):
         nodes = _client.client_of(module.params).collection(_client.NODES.path())
-    except _client.KubernetesError as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=False, nodes=_node_plan.summaries(nodes))
 
 

@@ -23,6 +23,7 @@ options:
   compromised:
     description:
       - Whether an attacker may have the keys of the hosts.
+      - If V(true), the plan does not drain or contact the hosts. Instead, the API servers deny their certificates, and their pods are deleted at once.
     type: bool
     default: false
   dead:

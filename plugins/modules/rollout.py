@@ -26,7 +26,7 @@ options:
   drain:
     description:
       - Whether the playbook drains nodes before it restarts or reboots them. C(upgrade_drain) of a node can turn that off.
-      - Without it, nodes with C(workers_drain) are drained.
+      - If V(false), only nodes whose variable C(workers_drain) is true are drained.
       - A node is always drained before its container runtime is replaced.
     type: bool
     default: false

@@ -12,8 +12,10 @@ version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
   - Changes files in O(pki_directory). The hosts get the result from the next tasks, such as M(quorate.kubernetes.certificates).
-  - A rotation has three stages. All hosts must have applied one before the next begins. The next stage follows from the files.
-  - An authority or key whose next stage is another one than O(stage) is left as it is. So a rotation that was interrupted is continued.
+  - A rotation has the stages V(add), V(use) and V(drop). All hosts must have applied one before the next begins. V(end) then records that the
+    rotation is complete.
+  - The files in O(pki_directory) show the next stage of each authority and key. The module changes only those whose next stage is O(stage).
+    So you can resume an interrupted rotation by running all stages again.
   - The module fails if a host of the cluster was not observed in this run, because that host would be cut off.
   - V(drop) reads the keys that encrypt values in etcd from C(rotate_encryption), the registered result of M(quorate.kubernetes.etcd_encryption_info).
   - An old authority also signs the certificate of its successor. So clients that trust only the old one work until the last stage.
@@ -60,19 +62,21 @@ options:
   stage:
     description:
       - V(add) creates the new one, which is then accepted beside the old one. Put your own authority there first as C(next.crt) and C(next.key).
-        If a program signs, it has to sign with C(next.crt) too, and there is no C(next.key).
+        If the authority has an executable C(sign) instead of a key, omit C(next.key). That program must then sign for both the old CA and C(next.crt).
       - V(use) signs or encrypts with the new one.
       - V(drop) no longer accepts the old one. Its certificate and key stay in O(pki_directory) under other names.
-      - V(end) notes that all hosts have applied the last stage. Until then no other rotation begins.
+      - V(end) records that all hosts have applied V(drop). Until then no other rotation begins.
     type: str
     choices: [add, use, drop, end]
     required: true
   token_seconds:
     description:
-      - How long tokens of service accounts are valid at least. If the signing key was replaced more recently, V(drop) still accepts the old one.
-      - V(drop) waits for longer if C(rotate_tokens) says so, the registered result of M(quorate.kubernetes.service_account_tokens_info). It also waits
-        until no Secret has a token of the old key.
-      - With V(0) it does not wait.
+      - Minimum seconds between the switch to a new signing key for service accounts and V(drop) of the old key, so that old tokens can expire.
+        Until then, V(drop) keeps the old key and returns the reason in RV(postponed). It does not block.
+      - If C(rotate_tokens) reports a longer token lifetime, that time applies. C(rotate_tokens) is the registered result of
+        M(quorate.kubernetes.service_account_tokens_info).
+      - V(drop) also keeps the old key while a Secret has a token that this key signed.
+      - With V(0), V(drop) drops the old key at once, regardless of tokens and Secrets.
     type: float
     default: 3700
 seealso:

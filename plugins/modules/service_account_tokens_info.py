@@ -23,7 +23,7 @@ extends_documentation_fragment:
 options:
   api_server_flags:
     description:
-      - The flags of the API servers, by name without dashes.
+      - The flags of the API servers, by name without the leading C(--).
     type: dict
     default: {}
   key_id:
@@ -125,12 +125,10 @@ def main() -> None:
         "key_id": {"type": "str", "no_log": False},
     }
     module = _module.HostModule(argument_spec=spec, supports_check_mode=True)
-    try:
+    with module.failing_on(_client.KubernetesError):
         client = _client.client_of(module.params)
         seconds = longest(module.params["api_server_flags"], client.collection(_client.PODS.path()))
         secrets = client.collection("/api/v1/secrets", query={"fieldSelector": f"type={TOKEN_TYPE}"})
-    except _client.KubernetesError as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=False, seconds=seconds, secrets=of_other_keys(secrets, module.params["key_id"]))
 
 

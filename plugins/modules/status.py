@@ -30,7 +30,8 @@ options:
     type: path
   begun:
     description:
-      - RV(begun) of the first report, if the run waits.
+      - When the wait began, in seconds since the epoch. O(wait) counts from this time. V(0) means now.
+      - If you repeat the task because of RV(again), pass RV(begun) of the previous result.
     type: float
     default: 0
   certificate_days:

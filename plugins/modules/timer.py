@@ -70,7 +70,7 @@ import os
 import stat
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe, _timer_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
 
@@ -161,14 +161,12 @@ def main() -> None:
         argument_spec=ARGUMENT_SPEC, supports_check_mode=True, required_if=[("state", "started", ["service", "timer"])]
     )
     timer = Timer(module.params)
-    try:
+    with module.failing_on(_host.HostError, OSError, prefix=f"Making the timer {module.params['name']} {module.params['state']} failed"):
         steps = timer.plan()
         if not module.check_mode:
             timer.apply(steps)
-    except (_host.HostError, OSError) as error:
-        module.fail_json(msg=f"Making the timer {module.params['name']} {module.params['state']} failed: {error}")
     lines = [str(step) for step in steps]
-    module.exit_json(changed=bool(lines), plan=lines, diff={"prepared": "".join(f"{line}\n" for line in lines)})
+    module.exit_json(changed=bool(lines), plan=lines, diff=_diff.of_plan(lines))
 
 
 if __name__ == "__main__":

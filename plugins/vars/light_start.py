@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: light_start
-short_description: Save work of Ansible while it reads a playbook
+short_description: Reduce the CPU time that Ansible uses to load a playbook
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -9,6 +9,7 @@ import dataclasses
 import time
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _observe, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units, _users
 
@@ -133,8 +134,8 @@ class ComponentOnHost:
             if diff and diff["before"] != diff["after"]:
                 diffs.append(diff)
             else:
-                words.append(f"{step}\n")
-        return diffs + ([{"prepared": "".join(words)}] if words else [])
+                words.append(str(step))
+        return diffs + ([_diff.of_plan(words)] if words else [])
 
     def _carry_out(self) -> None:
         """Run the steps, except enable, start, restart and reload: L(_start) runs those for several components at once."""

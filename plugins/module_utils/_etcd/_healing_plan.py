@@ -82,7 +82,7 @@ class Memory:
     """What is stored from one check to the next. Times are seconds since the epoch.
 
     Attributes:
-        looked: when a majority last answered.
+        looked: when a majority was last reachable.
         since: for each dead member, since when every check has found it dead.
         attempts: when healings were started.
     """
@@ -133,22 +133,22 @@ def view_of(answer: Any) -> View:
 
 def state(views: Mapping[str, View]) -> State:
     """Combine the views of all members."""
-    answered = {name: view for name, view in views.items() if view.entries is not None}
+    reachable = {name: view for name, view in views.items() if view.entries is not None}
     unreachable = "; ".join(f"{name}: {view.cause}" for name, view in sorted(views.items()) if view.entries is None)
-    if not answered:
+    if not reachable:
         return State(
             problem=f"No member of etcd answers through the quorum ({unreachable}). Without quorum no member is replaced. Start the hosts that are "
             "down, and run site. If the data of most members is lost, run the playbook restore."
         )
     # Compare IDs and not names: a new member has no name until it has started, and the views may be older or newer than that.
-    lists = {(view.cluster, frozenset((one.identity, one.voter) for one in (view.entries or {}).values())) for view in answered.values()}
+    lists = {(view.cluster, frozenset((one.identity, one.voter) for one in (view.entries or {}).values())) for view in reachable.values()}
     if len(lists) > 1:
         return State(
-            problem=f"The members {', '.join(sorted(answered))} do not agree on the member list, which is just changing.", transient=True
+            problem=f"The members {', '.join(sorted(reachable))} do not agree on the member list, which is just changing.", transient=True
         )
-    merged = _merge([view.entries or {} for view in answered.values()])
+    merged = _merge([view.entries or {} for view in reachable.values()])
     voters = sorted(name for name, one in merged.items() if one.voter)
-    asked = [name for name in voters if name in answered]
+    asked = [name for name in voters if name in reachable]
     if len(asked) < _quorum.quorum(len(voters)):
         return State(
             problem=(

@@ -127,7 +127,7 @@ def promote(cluster: Cluster, name: str, peers: Sequence[str]) -> list[MemberSte
         raise kind(f"{name} is not in the member list ({names}). Add it first, with state learner, from its own host, and start it.")
     steps = _update_peer_urls(entry, name, peers) if peers else []
     if entry.learner:
-        steps.append(MemberStep(PROMOTE, f"Give {name} a vote when it has caught up with the leader.", entry.identity))
+        steps.append(MemberStep(PROMOTE, f"Promote {name} when it has caught up with the leader.", entry.identity))
     return steps
 
 
@@ -140,7 +140,7 @@ def completes_cluster(cluster: Cluster, identity: int, wanted: Optional[Collecti
 def check_mode_steps(name: str, *, learner: bool, replaces: Collection[str] = ()) -> list[str]:
     """Steps to show in check mode for a new host. It has no certificate yet, so the module cannot ask the cluster."""
     if not learner:
-        return [f"Give {name} a vote when it has caught up with the leader."]
+        return [f"Promote {name} when it has caught up with the leader."]
     return [*(f"Remove the member {removed}, if it is still dead." for removed in replaces), f"Add {name} as a learner."]
 
 
@@ -269,7 +269,7 @@ def _clear_learners(cluster: Cluster, own: Collection[Member], wanted: Optional[
         if not other.learner or other in own:
             continue
         if cluster.of(other).live and (wanted is None or other.name in wanted):
-            steps.append(MemberStep(PROMOTE, f"Give {other.label} a vote, which an earlier run did not finish.", other.identity))
+            steps.append(MemberStep(PROMOTE, f"Promote the learner {other.label}, which an earlier run left behind.", other.identity))
         else:
             steps.append(MemberStep(REMOVE, f"Remove the learner {other.label}, which an earlier run left behind.", other.identity))
     return steps

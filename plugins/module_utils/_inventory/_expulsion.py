@@ -96,7 +96,7 @@ def authorization(hosts: Collection[str], *, unreachable: str) -> dict[str, Any]
         hosts: names of the expelled hosts.
         unreachable: path of a kubeconfig with an unreachable server. A webhook needs one, although it is never called.
     """
-    webhook = [_refusal(hosts, unreachable)] if hosts else []
+    webhook = [_deny_webhook(hosts, unreachable)] if hosts else []
     return {
         "apiVersion": "apiserver.config.k8s.io/v1",
         "kind": "AuthorizationConfiguration",
@@ -104,7 +104,7 @@ def authorization(hosts: Collection[str], *, unreachable: str) -> dict[str, Any]
     }
 
 
-def _refusal(hosts: Iterable[str], unreachable: str) -> dict[str, Any]:
+def _deny_webhook(hosts: Iterable[str], unreachable: str) -> dict[str, Any]:
     """An authorizer that denies all requests of some users, and has no opinion on others.
 
     No other authorizer can do this: RBAC only allows. But a webhook with the failure policy C(Deny) denies a request if its match condition fails.

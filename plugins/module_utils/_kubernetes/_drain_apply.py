@@ -108,7 +108,7 @@ class Draining:
         try:
             self._client.request("POST", path, body=_drain_plan.eviction(decision, grace_period=self._grace_period))
         except _client.KubernetesError as error:
-            meaning = _drain_plan.after_refusal(error.status, error.details, str(error))
+            meaning = _drain_plan.after_eviction_error(error.status, error.details, str(error))
             if meaning == _drain_plan.FAILED:
                 raise _client.KubernetesError(f"Evicting the pod {decision.pod} failed: {error}", status=error.status) from error
             due = time.monotonic() + _drain_plan.backoff(attempts.count)

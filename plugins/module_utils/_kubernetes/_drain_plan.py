@@ -225,7 +225,7 @@ def eviction(decision: Decision, *, grace_period: Optional[int]) -> dict[str, An
     return {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": metadata, "deleteOptions": options}
 
 
-def after_refusal(status: int, details: Mapping[str, Any], message: str = "") -> str:
+def after_eviction_error(status: int, details: Mapping[str, Any], message: str = "") -> str:
     """What to conclude from a refused eviction: the pod is C(gone), C(retry) later, or the eviction has C(failed).
 
     Args:

@@ -196,7 +196,7 @@ def test_learner_that_is_not_running_is_not_promoted(cluster: Cluster) -> None:
     second = cluster.host("m2")
     add_learner(cluster, second)
     failed = cluster.module("etcd_member", name="m2", peer_urls=[second.peer_url], timeout=1)
-    assert "gets no vote" in failed["msg"]
+    assert "was not promoted" in failed["msg"]
     assert cluster.members() == {"m1": "voter", "": "learner"}
     assert cluster.etcdctl("put", "a", "b").strip() == "OK"
 

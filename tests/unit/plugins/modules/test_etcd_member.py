@@ -71,5 +71,5 @@ def test_last_voter_must_be_ready_once(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_voter_that_does_not_stay_ready_is_an_error(
     monkeypatch: pytest.MonkeyPatch, states: list[Health | None], seconds: float, words: str
 ) -> None:
-    with pytest.raises(EtcdError, match=f"m2 has its vote, but.*{words}"):
+    with pytest.raises(EtcdError, match=f"m2 was promoted, but.*{words}"):
         member(FakeClient(*states), monkeypatch, timeout=0.05)._settle("m2", seconds)

@@ -337,7 +337,7 @@ def test_replacement_is_refused(members: tuple[Member, ...], dead: str, replaces
         pytest.param(
             True, ["m2"], ["Remove the member m2, if it is still dead.", "Add m6 as a learner."], id="learner that replaces a member"
         ),
-        pytest.param(False, [], ["Give m6 a vote when it has caught up with the leader."], id="voter"),
+        pytest.param(False, [], ["Promote m6 when it has caught up with the leader."], id="voter"),
     ],
 )
 def test_check_mode_steps(learner: bool, replaces: list[str], expected: list[str]) -> None:

@@ -165,7 +165,7 @@ def test_selects(selector: dict[str, Any], expected: bool) -> None:
     ],
 )
 def test_reaction_to_a_failed_eviction(status: int, details: dict[str, Any], message: str, meaning: str) -> None:
-    assert _drain_plan.after_refusal(status, details, message) == meaning
+    assert _drain_plan.after_eviction_error(status, details, message) == meaning
 
 
 def test_eviction_names_the_uid_of_the_pod() -> None:
