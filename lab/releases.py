@@ -8,7 +8,7 @@ from __future__ import annotations
 import functools
 import urllib.parse
 from collections.abc import Iterable, Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, wait
 from pathlib import Path
 from typing import Any
 
@@ -33,21 +33,26 @@ CATALOGUE: Mapping[str, Any] = {
 
 
 def downloads(missing: Sequence[Item], *, catalogue: Mapping[str, Any] = CATALOGUE, digests: Path = DIGESTS) -> dict[Item, Download]:
-    """How to download each missing package. Leaves out those without a known digest, and all if a server cannot be reached."""
+    """How to download each missing package. Leaves out those without a known digest, and those whose server cannot be reached."""
     known = _pins.parse_official(digests.read_text(encoding="utf-8"))
-    found: dict[Item, Download] = {}
-    artifacts: list[Artifact] = []
-    for item in missing:
-        files = _files(*item, catalogue=catalogue)
-        if files and all(_pins.official_name(artifact) in known for artifact in files):
-            found[item] = functools.partial(_download, files, digests)
-            artifacts += files
+    files = {item: _files(*item, catalogue=catalogue) for item in missing}
+    pinned = {
+        item: artifacts for item, artifacts in files.items() if artifacts and all(_pins.official_name(one) in known for one in artifacts)
+    }
+    if not pinned:
+        return {}
+    unreachable = _unreachable_servers(artifact for artifacts in pinned.values() for artifact in artifacts)
+    found: dict[Item, Download] = {
+        item: functools.partial(_download, artifacts, digests)
+        for item, artifacts in pinned.items()
+        if unreachable.isdisjoint(map(_server, artifacts))
+    }
     if not found:
-        return {}
-    if not _are_reachable(artifacts):
         print_status("official releases: not reachable: building from Go modules, about 15 minutes")
-        return {}
-    print_status("official releases: reachable")
+    elif unreachable:
+        print_status(f"official releases: {', '.join(sorted(unreachable))} not reachable: building its programs from Go modules")
+    else:
+        print_status("official releases: reachable")
     return found
 
 
@@ -60,17 +65,19 @@ def _files(package: str, version: str, architecture: str, *, catalogue: Mapping[
         raise LabError(str(error)) from error
 
 
-def _are_reachable(artifacts: Iterable[Artifact]) -> bool:
-    """Whether all servers answer. This requests one file of each, because they redirect to further servers."""
-    urls = {urllib.parse.urlsplit(artifact.url).netloc: artifact.url for artifact in artifacts}
+def _server(artifact: Artifact) -> str:
+    return urllib.parse.urlsplit(artifact.url).netloc
+
+
+def _unreachable_servers(artifacts: Iterable[Artifact]) -> set[str]:
+    """The servers that do not answer. This requests one file of each, because they redirect to further servers."""
+    urls = {_server(artifact): artifact.url for artifact in artifacts}
     threads = ThreadPoolExecutor(len(urls))
-    try:
-        # This limit includes name resolution, which has none of its own.
-        return all(threads.map(lambda url: _sources.is_available(url, timeout=TIMEOUT), urls.values(), timeout=TIMEOUT))
-    except TimeoutError:
-        return False
-    finally:
-        threads.shutdown(wait=False)
+    answers = {server: threads.submit(_sources.is_available, url, timeout=TIMEOUT) for server, url in urls.items()}
+    # This limit includes name resolution, which has none of its own.
+    wait(answers.values(), timeout=TIMEOUT)
+    threads.shutdown(wait=False)
+    return {server for server, answer in answers.items() if not (answer.done() and answer.result())}
 
 
 def _download(artifacts: Sequence[Artifact], digests: Path, folder: Path) -> list[Path]:

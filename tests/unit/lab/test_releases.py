@@ -152,6 +152,16 @@ def test_programs_are_built_if_a_server_cannot_be_reached(
     assert capsys.readouterr().out.startswith("official releases: not reachable: building from Go modules, about 15 minutes\n")
 
 
+def test_only_the_programs_of_an_unreachable_server_are_built(web: Web, capsys: pytest.CaptureFixture[str]) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as closed:
+        server = f"127.0.0.1:{closed.getsockname()[1]}"
+    web.catalogue["etcd"] = Web(web.folder, f"http://{server}").catalogue["etcd"]
+    web.ensure([("kubernetes", "1.37.1"), ("etcd", "3.7.3")])
+    assert web.program("kubernetes", "1.37.1", "kubelet").startswith("official")
+    assert web.program("etcd", "3.7.3", "etcdctl") == "built\n"
+    assert capsys.readouterr().out.startswith(f"official releases: {server} not reachable")
+
+
 def test_file_with_a_wrong_digest_is_an_error(web: Web) -> None:
     file = next((web.folder / "web").rglob("etcd-v3.7.3-*"))
     file.write_bytes(content("", ["etcd-v3.7.3-linux-amd64/etcd"]))
@@ -170,7 +180,7 @@ def test_downloads_have_the_files_that_the_lab_builds() -> None:
 @pytest.mark.parametrize("architecture", ["amd64", "arm64"])
 def test_most_programs_of_the_tests_are_downloaded(architecture: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """Kubernetes takes most of the time to build. The upgrade tests also need the version before, with its etcd."""
-    monkeypatch.setattr(releases, "_are_reachable", lambda _artifacts: True)
+    monkeypatch.setattr(releases, "_unreachable_servers", lambda _artifacts: set())
     wanted: list[Item] = [(*item, architecture) for item in packages_to_build({"kubernetes": ["1.37.1", "1.36.4"]})]
     assert {(package, version) for package, version, _architecture in set(wanted) - releases.downloads(wanted).keys()} == {
         ("runc", "1.1.5"),  # from Debian
