@@ -87,19 +87,19 @@
 # The hosts have changed since they were observed. In check mode they have not, so nothing can be predicted from here on.
 - name: Observe the hosts again
   import_playbook: stages/observe_hosts.yml
-  when: not ansible_check_mode  # see above
+  when: not ansible_check_mode  # it needs the restored state
 
 - name: Plan the changes
   import_playbook: stages/plan.yml
-  when: not ansible_check_mode  # see above
+  when: not ansible_check_mode  # it needs the restored state
 
 - name: Change etcd
   import_playbook: stages/etcd.yml
-  when: not ansible_check_mode  # see above
+  when: not ansible_check_mode  # it needs the restored state
 
 - name: Change the control plane
   import_playbook: stages/control_plane.yml
-  when: not ansible_check_mode  # see above
+  when: not ansible_check_mode  # it needs the restored state
 
 - name: Restart programs that cached the former state
   hosts: quorate_nodes
@@ -112,8 +112,8 @@
 
 - name: Change the nodes
   import_playbook: stages/nodes.yml
-  when: not ansible_check_mode  # see above
+  when: not ansible_check_mode  # it needs the restored state
 
 - name: Finish the cluster
   import_playbook: stages/finish.yml
-  when: not ansible_check_mode  # see above
+  when: not ansible_check_mode  # it needs the restored state

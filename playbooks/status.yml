@@ -14,14 +14,14 @@
         # Other runs may work on the cluster.
         __cluster_lock: false
 
-- name: Look at the cluster
+- name: Observe the cluster
   hosts: quorate_hosts
   gather_facts: false
   tasks:
-    - name: Look at all hosts, the API and etcd
+    - name: Observe all hosts, the API and etcd
       ansible.builtin.import_role:
         name: quorate.kubernetes.status
-        tasks_from: look
+        tasks_from: observe
 
 - name: Wait until nothing is broken
   # The group exists only if something is broken and status_wait is set.

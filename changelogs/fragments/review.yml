@@ -1,7 +1,7 @@
 ---
 minor_changes:
   - maintain_etcd - C(etcd_corrupt_member) removes a member with the alarm C(CORRUPT), keeps its data as evidence, and disarms the alarm.
-  - components - supports files whose change reloads the unit instead of restarting it. The option C(disturb), now C(allow_restart), is new.
+  - components - supports files whose change reloads the unit instead of restarting it. The option C(allow_restart) is new.
   - load_balancer - a changed list of masters only needs a reload. All nodes use a new master before another master restarts.
   - topology - all nodes must have the same C(flannel_store). The fact C(cluster_topology) contains it.
   - host_facts - the new option C(services) finds services without a record, and unmanaged services with the same name.

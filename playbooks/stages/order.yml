@@ -9,7 +9,7 @@
       ansible.builtin.include_role:
         name: quorate.kubernetes.etcd
         tasks_from: leader
-        apply: {ignore_errors: true}  # see above
+        apply: {ignore_errors: true}  # the order works without a leader
       # The result applies to the whole cluster.
       run_once: true
 
@@ -22,7 +22,7 @@
       ansible.builtin.include_role:
         name: quorate.kubernetes.masters
         tasks_from: leaders
-        apply: {ignore_errors: true}  # see above
+        apply: {ignore_errors: true}  # the order works without a leader
       # The result applies to the whole cluster.
       run_once: true
 
@@ -33,7 +33,7 @@
   tasks:
     - name: Decide the order in which hosts are changed
       # From the registered results etcd_plan, masters_plan, workers_plan and reboot_plan of each host.
-      # The rules are in plugins/module_utils/_components/_rollout_plan.py.
+      # Each step has a host and a stage, such as restart_api_servers. The rules are in plugins/module_utils/_components/_rollout_plan.py.
       quorate.kubernetes.rollout:
         drain: "{{ __plan_drains | default(false) }}"
       register: cluster_rollout

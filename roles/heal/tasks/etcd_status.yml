@@ -5,7 +5,7 @@
     required: false
   # This task detects dead hosts. The timeout catches hosts that keep the connection open but do not respond.
   ignore_unreachable: true
-  # See above.
+  # The decision needs failed queries too.
   ignore_errors: true
   timeout: 60
   register: __heal_etcd_info

@@ -1,5 +1,5 @@
 ---
-# Hosts without an answer are part of the report, so no task here may stop the run.
+# Unreachable hosts are part of the report, so no task here may stop the run.
 - name: Observe the host
   quorate.kubernetes.host_facts:
     reboot: true
@@ -7,7 +7,7 @@
     etcd_log_directory: "{{ etcd_log_directory ~ '/wal' if etcd_log_directory | default('') else omit }}"
     etcd_snapshot_directory: "{{ etcd_snapshot_directory | default('/var/lib/quorate/snapshots') }}"
   ignore_unreachable: true
-  # See above.
+  # The report lists the failure.
   ignore_errors: true
   # For hosts that keep the connection open but do not answer.
   timeout: 60
@@ -25,7 +25,7 @@
   delegate_to: "{{ __status_master | default(inventory_hostname, true) }}"
   # One answer for the cluster.
   run_once: true
-  # See above.
+  # The report lists the failure.
   ignore_errors: true
   when: __status_master | length > 0
   register: status_cluster
@@ -39,7 +39,7 @@
   # One answer for the cluster.
   run_once: true
   ignore_unreachable: true
-  # See above.
+  # The report lists the failure.
   ignore_errors: true
   when:
     - __status_member | length > 0
