@@ -63,6 +63,16 @@
   vars:
     __workers_reboots: true
 
+- name: Finish hosts that have rebooted in an interrupted run
+  hosts: reboot_unfinished:!nodes_failed
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Run the steps after the reboot
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.reboot
+        tasks_from: resume
+
 - name: Record which hosts have to reboot
   hosts: rollout_reboot_hosts
   gather_facts: false
@@ -130,13 +140,10 @@
             tasks_from: uncordon
           when: inventory_hostname in cluster_topology.nodes
 
-        - name: Run the hook after_host
+        - name: Run the hook after_host, and record that the host is finished
           ansible.builtin.include_role:
-            name: quorate.kubernetes.cluster
-            tasks_from: hook
-          vars:
-            __cluster_hook: after_host
-            hook_step: reboot_hosts
+            name: quorate.kubernetes.reboot
+            tasks_from: finish
       rescue:
         - name: Record the failure
           ansible.builtin.include_role:

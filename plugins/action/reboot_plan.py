@@ -15,6 +15,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 RESTARTED = {"etcd": "etcd_restart", "master": "control_plane_restart", "node": "nodes_restart"}
 """The group that a host of each kind joins, as if its components had to restart. Later plays find the leaders and decide the order from these groups."""
 
+UNFINISHED = "reboot_unfinished"
+"""Group of the hosts that have rebooted in an interrupted run, and only lack the steps after the reboot."""
+
 
 class ActionModule(_decision.DecisionAction):
     """Return why the host reboots, and add it to groups for later plays."""
@@ -33,7 +36,7 @@ class ActionModule(_decision.DecisionAction):
         further = {
             "packages will be upgraded": arguments["upgrade"],
             "an interrupted run has left it": state["planned"],
-            "reboot_all is set": arguments["all"] and not task_vars["groups"].get(_groups.REBOOT_PLANNED),
+            "reboot_all is set": arguments["all"] and not task_vars["groups"].get(_groups.REBOOT_INTERRUPTED),
         }
         # The run prints them. A compromised host could add lines to the printed order.
         reasons = [*map(_problem.one_line, state["reasons"]), *(reason for reason, holds in further.items() if holds)]
@@ -42,5 +45,8 @@ class ActionModule(_decision.DecisionAction):
                 f"{host} has to reboot, but this run works on {host} itself and would end with it. Nothing was rebooted. Leave the host out with "
                 f"--limit 'all:!{host}'. Then reboot it from another machine."
             )
-        kinds = task_vars["cluster_topology"]["hosts"][host]["kinds"] if reasons else ()
-        return {"reasons": reasons, **_groups.add_to_groups(task_vars, (RESTARTED.get(kind, "") for kind in kinds))}
+        if reasons:
+            groups = [RESTARTED.get(kind, "") for kind in task_vars["cluster_topology"]["hosts"][host]["kinds"]]
+        else:
+            groups = [UNFINISHED] if state["rebooted"] else []
+        return {"reasons": reasons, **_groups.add_to_groups(task_vars, groups)}

@@ -221,6 +221,7 @@ import json
 import os
 import platform
 import shutil
+import sys
 import time
 from typing import Any
 
@@ -299,7 +300,7 @@ def observe(params: dict[str, Any]) -> dict[str, Any]:
 def _platform() -> dict[str, str]:
     machine = platform.machine()
     # The 32-bit Raspberry Pi OS boots a 64-bit kernel, but has no libraries for 64-bit programs.
-    if machine in ARCHITECTURES and sys.maxsize < 2**32:
+    if machine.endswith("64") and sys.maxsize < 2**32:
         machine = f"32-bit {machine}"
     return {
         "architecture": ARCHITECTURES.get(machine, machine),

@@ -15,6 +15,7 @@ description:
     O(quorate.kubernetes.host_facts#module:reboot) first. The host is not contacted.
   - A host that reboots joins the groups C(etcd_restart), C(control_plane_restart) and C(nodes_restart), depending on what it runs. Register the
     result as C(reboot_plan), so that M(quorate.kubernetes.rollout) includes the host in the order of the run.
+  - A host that has rebooted in an interrupted run joins the group C(reboot_unfinished), unless it has to reboot again.
   - The module fails if the host would have to reboot, but is the control node of this run.
   - The task needs C(changed_when=false), because Ansible counts a new group as a change.
 extends_documentation_fragment:
@@ -23,8 +24,8 @@ extends_documentation_fragment:
 options:
   all:
     description:
-      - Reboot the host without another reason.
-      - If an interrupted run has left hosts to reboot, this has no effect. So the same command continues that run, and no host reboots twice.
+      - Reboot the host even if it does not need a reboot.
+      - If an interrupted run has not finished all hosts, this has no effect. So the same command continues that run, and no host reboots twice.
     type: bool
     default: false
   upgrade:

@@ -12,6 +12,7 @@ from testinfra.host import Host
 from tests.cluster.api import Api
 from tests.cluster.availability import assert_available
 from tests.cluster.etcd import find_leader, liveness_checks, member_ids
+from tests.cluster.hooks import hook_calls, write_hooks
 from tests.cluster.hosts import run_command, run_parallel
 from tests.cluster.playbook import assert_ok, assert_unchanged, kill_playbook_at, run_playbook
 from tests.cluster.power import PowerSupply
@@ -96,6 +97,22 @@ def test_same_command_continues_after_a_kill(
         assert_ok(run_playbook("reboot", *arguments, inventory=inventory))
     assert set(rebooted(between, boots())) == {"w2", "w3"}
     assert cordoned(api) == []
+
+
+def test_no_host_reboots_twice_after_a_kill_at_the_last_host(
+    inventory: Path, api: Api, boots: Callable[[], dict[str, int]], tmp_path: Path
+) -> None:
+    arguments = ("--limit=w3", ALL, write_hooks(tmp_path))
+    with PowerSupply(WORKERS):
+        kill_playbook_at(
+            "reboot", *arguments, inventory=inventory, task="Wait until all components are ready that ran before", line=r"ok: \[w3\]"
+        )
+        between = boots()
+        run = assert_ok(run_playbook("reboot", *arguments, inventory=inventory))
+    assert boots() == between
+    assert "after_host reboot_hosts w3" in hook_calls(run.flat_output)
+    assert cordoned(api) == []
+    assert "w3: reboot host" in assert_ok(run_playbook("reboot", "--check", *arguments, inventory=inventory)).flat_output
 
 
 def test_cluster_still_matches_the_inventory(inventory: Path) -> None:

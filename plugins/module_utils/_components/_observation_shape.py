@@ -147,7 +147,7 @@ SECTIONS: Mapping[str, Shape] = {
     "compressions": items(TEXT),
     "platform": fields({"architecture": TEXT, "kernel": TEXT, "python": TEXT, "hostname": TEXT, "system": TEXT}),
     "probes": by_name(TEXT),
-    "reboot": nullable(fields({"reasons": items(TEXT), "planned": BOOLEAN, "boot": TEXT})),
+    "reboot": nullable(fields({"reasons": items(TEXT), "planned": BOOLEAN, "rebooted": BOOLEAN, "boot": TEXT})),
     "restarts": by_name(fields({"at": NUMBER, "seconds": NUMBER})),
     "space": by_name(NUMBER),
     "unmanaged_services": items(TEXT),

@@ -56,7 +56,8 @@ def problems(
     found = []
     if platform["architecture"] not in _artifacts_plan.ARCHITECTURES:
         found.append(
-            f"Its architecture is {platform['architecture']}: there are programs for {' and '.join(_artifacts_plan.ARCHITECTURES)} only."
+            f"Its architecture is {platform['architecture']}: there are programs for {' and '.join(_artifacts_plan.ARCHITECTURES)} only. "
+            "Install a 64-bit operating system for one of them."
         )
     # This is not a semantic version: there are 3.14.0rc2 and 3.11.2+.
     if tuple(int(number) for number in re.findall(r"\d+", platform["python"])[:2]) < OLDEST_PYTHON:

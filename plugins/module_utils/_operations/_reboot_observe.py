@@ -14,8 +14,8 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _processes
 
-PLANNED = "/run/quorate-reboot"
-"""The playbook reboot creates this file on every host that it will reboot. It disappears with the reboot, so it shows what an interrupted run has left."""
+RECORD = f"{_files.STATE_DIRECTORY}/reboot"
+"""The playbook reboot writes the boot ID into this file on each host that it will reboot. It deletes the file after the last step of the host."""
 
 UPDATED_PACKAGE = re.compile(r"^ +\* (\S+)$", re.MULTILINE)
 KERNEL = "/boot/vmlinuz-"
@@ -28,7 +28,9 @@ def observe(root: str = "") -> dict[str, Any]:
     reasons += [f"kernel {kernel} was installed after the last boot" for kernel in _new_kernels(root)]
     if not reasons and os.path.exists(f"{root}/run/reboot-required"):
         reasons = ["/run/reboot-required exists"]
-    return {"reasons": reasons, "planned": os.path.exists(f"{root}{PLANNED}"), "boot": _processes.boot_id()}
+    boot = _processes.boot_id()
+    recorded = (_files.read_file(f"{root}{RECORD}") or b"").decode("utf-8", "replace").strip()
+    return {"reasons": reasons, "planned": recorded == boot, "rebooted": recorded not in ("", boot), "boot": boot}
 
 
 def _packages_of_debian(root: str) -> list[str]:

@@ -20,7 +20,17 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _ap
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _observe as _pki_observe
 
 FAMILIES = ("iptables", "ip6tables")
-RECORDS = ("components", "artifacts.json", "artifact_digests.json", "certificates.json", "digests.json", "logs", "metrics", "objects.json")
+RECORDS = (
+    "components",
+    "artifacts.json",
+    "artifact_digests.json",
+    "certificates.json",
+    "digests.json",
+    "logs",
+    "metrics",
+    "objects.json",
+    "reboot",
+)
 INTERFACES = "/sys/class/net"
 SETTINGS = "/etc/"
 SHIMS = ("containerd-shim", "conmon")

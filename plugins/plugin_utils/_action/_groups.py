@@ -15,8 +15,8 @@ from typing import Any
 MASTERS = "masters_reachable"
 """Masters that were reachable in this run. One of them runs the modules that change other nodes."""
 
-REBOOT_PLANNED = "reboot_planned"
-"""Hosts that an interrupted run of the playbook reboot has left to reboot."""
+REBOOT_INTERRUPTED = "reboot_interrupted"
+"""Hosts that an interrupted run of the playbook reboot has not finished."""
 
 
 def add_to_groups(task_vars: Mapping[str, Any], groups: Iterable[str]) -> dict[str, Any]:

@@ -10,7 +10,7 @@ argument_specs:
       reboot_all:
         description:
           - Whether all hosts reboot. By default only those do that need it.
-          - If an earlier run was interrupted, only the hosts that it has left reboot.
+          - If an earlier run was interrupted, only the hosts reboot that have not rebooted in it.
         type: bool
         default: false
       reboot_upgrade_packages:

@@ -37,7 +37,7 @@ OBSERVATION: dict[str, Any] = {
     "compressions": ["zlib"],
     "platform": {"architecture": "amd64", "kernel": "6.1", "python": "3.11.2", "hostname": "m1", "system": "debian 12"},
     "probes": {"/run/systemd/resolve/resolv.conf": "absent"},
-    "reboot": {"reasons": ["updated packages need it: libc6"], "planned": False, "boot": "1"},
+    "reboot": {"reasons": ["updated packages need it: libc6"], "planned": False, "rebooted": False, "boot": "1"},
     "space": {"/opt": 1e12, "/var/lib": 1e12, "/etc": 1e12},
     "unmanaged_services": [],
 }

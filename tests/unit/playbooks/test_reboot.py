@@ -113,7 +113,7 @@ def observation(name: str, **others: Any) -> dict[str, Any]:
         else None,
         "kernel": {"features": {}, "modules": True, "cgroup": 2, "swap": False, "memory": 10**12, "memory_cgroup": True},
         "platform": {"architecture": "amd64", "kernel": "6.1", "python": "3.11.2", "hostname": name, "system": "debian 12"},
-        "reboot": {"reasons": [KERNEL], "planned": False, "boot": "1"},
+        "reboot": {"reasons": [KERNEL], "planned": False, "rebooted": False, "boot": "1"},
         **others,
     }
 
@@ -206,7 +206,7 @@ def reboot(tmp_path: Path) -> Callable[..., Run]:
     return run
 
 
-NO_REASON = {"reasons": [], "planned": False, "boot": "1"}
+NO_REASON = {"reasons": [], "planned": False, "rebooted": False, "boot": "1"}
 
 
 def test_hosts_reboot_one_after_the_other_behind_checks(reboot: Callable[..., Run]) -> None:
@@ -224,6 +224,7 @@ def test_hosts_reboot_one_after_the_other_behind_checks(reboot: Callable[..., Ru
         "m3: components_info",
         "m3: etcd_quorum confirm",
         "m1: node uncordoned",
+        "m3: file",
     ]
     assert "kubelet: restarted on" in run.output
 
@@ -262,6 +263,14 @@ def test_same_command_continues_an_interrupted_run(reboot: Callable[..., Run]) -
     assert run.code == 0, run.output
     assert run.reboots == ["w2"]
     assert [line for line in run.log if " node " in line] == ["m1: node uncordoned", "m1: node drained", "m1: node uncordoned"]
+
+
+def test_run_that_was_interrupted_after_the_last_reboot_is_only_finished(reboot: Callable[..., Run], tmp_path: Path) -> None:
+    observed = {name: {"reboot": {**NO_REASON, "rebooted": name == "w3"}} for name in HOSTS}
+    run = reboot("-e", "reboot_all=true", write_hooks(tmp_path), observed=observed)
+    assert run.code == 0, run.output
+    assert [line for line in run.log if not line.endswith(": host_facts")] == ["w3: components_info", "w3: file"]
+    assert hook_calls(run.output) == ["before_run m1", "after_host reboot_hosts w3", "after_run m1"]
 
 
 @pytest.mark.parametrize("options", [(), ("--check",)])

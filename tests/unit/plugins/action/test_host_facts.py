@@ -31,7 +31,8 @@ def observation(*, kubelet: str = "1.37.1", containerd: str = "2.4.2", haproxy: 
         pytest.param({**observation(), "etcd": {"quorum": True}}, VERSIONS, ["etcd_with_quorum"], id="etcd member with quorum"),
         pytest.param({**observation(), "etcd": {"quorum": False}}, VERSIONS, [], id="etcd member without quorum"),
         pytest.param({**observation(), "etcd": None}, VERSIONS, [], id="no etcd member"),
-        pytest.param({**observation(), "reboot": {"planned": True}}, VERSIONS, ["reboot_planned"], id="left to reboot"),
+        pytest.param({**observation(), "reboot": {"planned": True}}, VERSIONS, ["reboot_interrupted"], id="left to reboot"),
+        pytest.param({**observation(), "reboot": {"rebooted": True}}, VERSIONS, ["reboot_interrupted"], id="left after its reboot"),
         pytest.param({**observation(), "reboot": {"planned": False}}, VERSIONS, [], id="not left to reboot"),
     ],
 )

@@ -12,7 +12,7 @@ from ansible_collections.quorate.kubernetes.plugins.action import reboot_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _processes
 
 KERNEL = "kernel 99.1 was installed after the last boot"
-STATE: Mapping[str, Any] = {"reasons": [], "planned": False, "boot": "1"}
+STATE: Mapping[str, Any] = {"reasons": [], "planned": False, "rebooted": False, "boot": "1"}
 
 
 def plan(
@@ -46,7 +46,7 @@ def test_reasons(state: dict[str, Any], arguments: dict[str, Any], reasons: list
 
 def test_run_with_all_hosts_continues_after_an_interruption() -> None:
     """Only the hosts that are left reboot, and those that need it for another reason."""
-    left = {"reboot_planned": ["w1"]}
+    left = {"reboot_interrupted": ["w1"]}
     assert plan(STATE, groups=left, all=True)["reasons"] == []
     assert plan({**STATE, "planned": True}, groups=left, all=True)["reasons"] == ["an interrupted run has left it"]
 
@@ -62,6 +62,12 @@ def test_run_with_all_hosts_continues_after_an_interruption() -> None:
 def test_groups(kinds: tuple[str, ...], groups: list[str]) -> None:
     assert plan({**STATE, "reasons": [KERNEL]}, kinds=kinds)["add_host"]["groups"] == groups
     assert "add_host" not in plan(STATE, kinds=kinds)
+
+
+def test_host_that_has_rebooted_in_an_interrupted_run() -> None:
+    rebooted = {**STATE, "rebooted": True}
+    assert plan(rebooted, kinds=("node",))["add_host"]["groups"] == ["reboot_unfinished"]
+    assert plan({**rebooted, "reasons": [KERNEL]}, kinds=("node",))["add_host"]["groups"] == ["nodes_restart"]
 
 
 def test_control_node_does_not_reboot_itself() -> None:

@@ -1,4 +1,4 @@
-"""The IDs in the etcd data of a host and its newest snapshot, as reported by host_facts."""
+"""The architecture of a host, the IDs in its etcd data and its newest snapshot, as reported by host_facts."""
 
 from __future__ import annotations
 
@@ -52,3 +52,12 @@ def test_newest_snapshot_has_the_latest_time_as_its_name(tmp_path: Path) -> None
     for name in ("20261120T000000Z.db", "20261121T000000Z.db", ".timer.new", "notes"):
         (tmp_path / name).touch()
     assert host_facts.newest_snapshot(str(tmp_path)) == "20261121T000000Z.db"
+
+
+@pytest.mark.parametrize(
+    ("machine", "bits", "architecture"), [("aarch64", 64, "arm64"), ("aarch64", 32, "32-bit aarch64"), ("armv7l", 32, "armv7l")]
+)
+def test_architecture_needs_a_64_bit_system(machine: str, bits: int, architecture: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("platform.machine", lambda: machine)
+    monkeypatch.setattr("sys.maxsize", 2 ** (bits - 1) - 1)
+    assert host_facts._platform()["architecture"] == architecture

@@ -48,7 +48,7 @@ COMPLETE: dict[str, Any] = {
     "compressions": ["zlib"],
     "platform": {"architecture": "amd64", "kernel": "6.1", "python": "3.11", "hostname": "w1", "system": "debian 12"},
     "probes": {"/a": "absent"},
-    "reboot": {"reasons": ["a new kernel"], "planned": False, "boot": "1 2"},
+    "reboot": {"reasons": ["a new kernel"], "planned": False, "rebooted": False, "boot": "1 2"},
     "space": {"/opt": 1},
     "unmanaged_services": [],
 }

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _processes
 from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _reboot_observe
 
 DNF_REBOOT = """Core libraries or services have been updated since boot-up:
@@ -78,8 +78,17 @@ def test_packages_of_dnf(code: int, output: str, reasons: list[str], tmp_path: P
 
 
 @pytest.mark.usefixtures("no_dnf")
-def test_host_that_an_interrupted_run_has_left(tmp_path: Path) -> None:
-    assert not _reboot_observe.observe(str(tmp_path))["planned"]
-    (tmp_path / "run").mkdir()
-    (tmp_path / "run/quorate-reboot").touch()
-    assert _reboot_observe.observe(str(tmp_path))["planned"]
+@pytest.mark.parametrize(
+    ("record", "planned", "rebooted"),
+    [
+        pytest.param(None, False, False, id="no record"),
+        pytest.param(_processes.boot_id(), True, False, id="record of this boot"),
+        pytest.param("8ff1a2c4 12", False, True, id="record of an earlier boot"),
+    ],
+)
+def test_host_that_an_interrupted_run_has_left(record: str | None, planned: bool, rebooted: bool, tmp_path: Path) -> None:
+    if record:
+        (tmp_path / "var/lib/quorate").mkdir(parents=True)
+        (tmp_path / "var/lib/quorate/reboot").write_text(f"{record}\n", encoding="utf-8")
+    state = _reboot_observe.observe(str(tmp_path))
+    assert (state["planned"], state["rebooted"]) == (planned, rebooted)

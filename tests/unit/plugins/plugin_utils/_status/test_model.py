@@ -101,7 +101,7 @@ def test_observation_of_a_host(timer: str, units: dict[str, str]) -> None:
             "/etc/kubernetes/kube-apiserver/encryption.yaml": {"digest": "1"},
             "/etc/kubernetes/kube-apiserver/service-account.key": None,
         },
-        "reboot": {"reasons": ["kernel"], "planned": False, "boot": "1"},
+        "reboot": {"reasons": ["kernel"], "planned": False, "rebooted": False, "boot": "1"},
         "space": {"/opt": 7.0, "/etc": 9.0},
         "clock_skew": 1.5,
         "etcd": {"free": 5.0, "snapshot": "20270115T080000Z.db"},

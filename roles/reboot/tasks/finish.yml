@@ -1,0 +1,13 @@
+---
+- name: Run the hook after_host
+  ansible.builtin.include_role:
+    name: quorate.kubernetes.cluster
+    tasks_from: hook
+  vars:
+    __cluster_hook: after_host
+    hook_step: reboot_hosts
+
+- name: Delete the record of the reboot
+  ansible.builtin.file:
+    path: "{{ __reboot_record }}"
+    state: absent

@@ -1,0 +1,8 @@
+---
+- name: Wait until all components are ready after the reboot of an interrupted run
+  quorate.kubernetes.components_info:
+    required: true
+    wait: "{{ reboot_timeout }}"
+
+- name: Finish the host
+  ansible.builtin.import_tasks: finish.yml
