@@ -1,4 +1,4 @@
-"""Installs firewalld and NetworkManager, as hosts of the RHEL family have them, before the cluster is built."""
+"""Installs firewalld and NetworkManager as on the RHEL family, and systemd-resolved as on Ubuntu, before the cluster is built."""
 
 from __future__ import annotations
 
@@ -14,6 +14,13 @@ START = """
 printf '[main]\\ndns=none\\n' > /etc/NetworkManager/conf.d/lab.conf &&
 systemctl mask NetworkManager-wait-online && systemctl enable --now firewalld NetworkManager
 """
+# The package replaces /etc/resolv.conf, so systemd-resolved gets the former name servers.
+RESOLVED = """
+servers=$(awk '/^nameserver/ {printf "%s ", $2}' /etc/resolv.conf) &&
+mkdir -p /etc/systemd/resolved.conf.d && printf '[Resolve]\\nDNS=%s\\n' "$servers" > /etc/systemd/resolved.conf.d/lab.conf &&
+DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends systemd-resolved &&
+systemctl enable --now systemd-resolved && ln -sf /run/systemd/resolve/stub-resolv.conf /etc/resolv.conf
+"""
 # systemd listens at once. So no test has to wait for a program.
 LISTEN = "systemd-run --unit=open-port --socket-property=ListenStream=10250 --socket-property=Accept=yes true"
 CONNECT = "timeout 5 bash -c '</dev/tcp/%s/10250'"
@@ -27,3 +34,8 @@ def test_firewalld_blocks_connections_between_hosts(hosts: Mapping[str, Host]) -
     hosts["w1"].run_expect([0], CONNECT, address)
     hosts["m1"].run_expect([1, 124], CONNECT, address)
     run_command(hosts["w1"], "systemctl stop open-port.socket")
+
+
+def test_ubuntu_resolves_names_with_a_local_stub(hosts: Mapping[str, Host]) -> None:
+    run_command(hosts["w2"], RESOLVED)
+    assert "nameserver 127.0.0.53" in hosts["w2"].file("/etc/resolv.conf").content_string

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+import yaml
 from testinfra.host import Host
 
 from tests.cluster.hosts import run_command, run_parallel
@@ -34,6 +35,13 @@ def test_network_manager_leaves_interfaces_of_pods_alone(hosts: Mapping[str, Hos
         run_command(host, "systemctl reload NetworkManager")
         devices = run_command(host, "nmcli --terse --fields DEVICE,STATE device").splitlines()
         assert {"cni0:unmanaged", "flannel.1:unmanaged"} <= {*devices}
+
+
+def test_pods_do_not_get_the_stub_of_systemd_resolved(hosts: Mapping[str, Host]) -> None:
+    """CoreDNS would forward queries to itself, because the stub has a loopback address."""
+    paths = {name: yaml.safe_load(hosts[name].file("/etc/kubernetes/kubelet/config.yaml").content)["resolvConf"] for name in WORKERS}
+    assert paths == {"w1": "/etc/resolv.conf", "w2": "/run/systemd/resolve/resolv.conf"}
+    assert "127.0.0.53" not in hosts["w2"].file(paths["w2"]).content_string
 
 
 def test_playbook_reboot_upgrades_packages(hosts: Mapping[str, Host], inventory: Path) -> None:

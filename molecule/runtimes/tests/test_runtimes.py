@@ -19,7 +19,7 @@ from tests.cluster.ssh import pipe_file
 from tests.cluster.wait import wait_until_empty
 from tests.cluster.workload import NAMESPACE, Workload, image_name
 
-RUNC = Path(__file__).parents[1] / "runc.sh"
+SCENARIO = Path(__file__).parents[1]
 RUNTIMES = {"w1": "crio", "w2": "docker"}
 SERVICES = ("containerd", "crio", "docker", "cri-dockerd")
 CONTAINERD = {"containerd": True, "crio": False, "docker": False, "cri-dockerd": False}
@@ -28,6 +28,23 @@ EXPECTED = {
     "w1": ("cri-o", {**CONTAINERD, "containerd": False, "crio": True}),
     "w2": ("docker", {**CONTAINERD, "containerd": False, "docker": True, "cri-dockerd": True}),
 }
+
+# A runtime class, and a pod that uses it.
+RUNTIME_CLASS = f"""\
+apiVersion: node.k8s.io/v1
+kind: RuntimeClass
+metadata: {{name: recorded}}
+handler: recorded
+---
+apiVersion: v1
+kind: Pod
+metadata: {{name: class-NODE, namespace: {NAMESPACE}}}
+spec:
+  nodeName: NODE
+  runtimeClassName: recorded
+  terminationGracePeriodSeconds: 0
+  containers: [{{name: pause, image: IMAGE, imagePullPolicy: Never, args: [pause]}}]
+"""
 
 
 def services(host: Host) -> dict[str, bool]:
@@ -49,7 +66,11 @@ def settings(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
             # The cache can have several versions of CoreDNS.
             for archive in (paths.cache().artifacts / package).glob(f"*/{platform.architecture()}/{package}.tar"):
                 registry.push(archive, image_name(archive).partition("/")[2])
-        variables = {"test_runtimes": RUNTIMES, "test_registries": registry.as_mirror_of("registry.k8s.io")}
+        variables = {
+            "test_runtimes": RUNTIMES,
+            "test_registries": registry.as_mirror_of("registry.k8s.io"),
+            "container_runtime_classes": {"recorded": {"path": "/usr/local/bin/class.sh"}},
+        }
         file = folder / "settings.json"
         file.write_text(json.dumps(variables), encoding="utf-8")
         yield f"--extra-vars=@{file}"
@@ -64,9 +85,16 @@ def change_runtimes(workload: Workload, *arguments: str, inventory: Path) -> Run
 
 
 @pytest.fixture(scope="module")
-def changed(settings: str, inventory: Path, addresses: Mapping[str, str], workload: Workload) -> Run:
+def changed(settings: str, inventory: Path, addresses: Mapping[str, str], workload: Workload, find_program: Callable[..., Path]) -> Run:
     """The run that changed the runtimes of two nodes."""
-    pipe_file(addresses["w2"], file=RUNC, command="install -m 0755 /dev/stdin /usr/local/bin/runc.sh")
+    programs = {
+        "/usr/local/bin/runc.sh": SCENARIO / "runc.sh",
+        "/usr/local/bin/class.sh": SCENARIO / "class.sh",
+        "/opt/class/runc": find_program("runc", "runc"),
+    }
+    for address in addresses.values():
+        for path, file in programs.items():
+            pipe_file(address, file=file, command=f"install -D -m 0755 /dev/stdin {path}")
     return change_runtimes(workload, settings, inventory=inventory)
 
 
@@ -103,6 +131,17 @@ def test_pods_survive_a_restart_of_the_runtime(workload: Workload, hosts: Mappin
     workload.wait_until_ready(within=60)
     wait_until_empty("connections between all pods", workload.connection_problems, within=60)
     assert sorted(pod.started for pod in workload.pods()) == sorted(pod.started for pod in before)
+
+
+@pytest.mark.usefixtures("changed")
+@pytest.mark.parametrize("node", EXPECTED)
+def test_pod_runs_with_its_runtime_class(node: str, workload: Workload, hosts: Mapping[str, Host], kubectl: Callable[..., str]) -> None:
+    workload.apply(RUNTIME_CLASS.replace("NODE", node))
+    pod = (f"--namespace={NAMESPACE}", f"pod/class-{node}")
+    kubectl("wait", *pod, "--for=condition=Ready", "--timeout=60s")
+    container = kubectl("get", *pod, "--output=jsonpath={.status.containerStatuses[0].containerID}").strip().partition("://")[2]
+    assert f"start {container}" in hosts[node].file("/run/class.log").content_string
+    kubectl("delete", *pod)
 
 
 @pytest.mark.usefixtures("changed")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime
 import ipaddress
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from pathlib import Path
 
 import pytest
@@ -80,19 +80,26 @@ def test_service_with_sctp(workload: Workload, api: Api, node: str) -> None:
     wait_until("a response by SCTP", lambda: workload.dial(client, to=address, port=82, protocol="sctp") == ["sctp"], within=120, every=2)
 
 
-@pytest.mark.parametrize(
-    ("name", "verbs"),
-    [
-        pytest.param("w1", ["restart"], id="reboot of the worker"),
-        pytest.param("m1", ["kill", "start"], id="power failure of the master"),
-    ],
-)
-def test_server_recovers(workload: Workload, hosts: Mapping[str, Host], inventory: Path, name: str, verbs: list[str]) -> None:
+def reboot_by_playbook(name: str, server: Host, inventory: Path) -> None:
+    run_command(server, "touch /run/reboot-required")
+    # The scenario reboot tests the drain. Here it would move CoreDNS to the emulated master.
+    run = assert_ok(run_playbook("reboot", "--extra-vars=upgrade_drain=false", inventory=inventory))
+    assert f"1. {name}: reboot host (/run/reboot-required exists)" in run.flat_output
+
+
+def cut_power(name: str, _server: Host, _inventory: Path) -> None:
+    run_lab_command("kill", name)
+    run_lab_command("start", name)
+
+
+@pytest.mark.parametrize(("name", "interrupt"), [("w1", reboot_by_playbook), ("m1", cut_power)])
+def test_server_recovers(
+    workload: Workload, hosts: Mapping[str, Host], inventory: Path, name: str, interrupt: Callable[[str, Host, Path], None]
+) -> None:
     server = hosts[name]
     boot_id = run_command(server, "cat /proc/sys/kernel/random/boot_id")
     since = datetime.datetime.now(datetime.timezone.utc).replace(microsecond=0)
-    for verb in verbs:
-        run_lab_command(verb, name)
+    interrupt(name, server, inventory)
     assert run_command(server, "cat /proc/sys/kernel/random/boot_id") != boot_id
     wait_until_empty(
         "the connections of a restarted pod",

@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 from testinfra.host import Host
 
+from tests.cluster.hooks import hook_calls, write_hooks
 from tests.cluster.hosts import host_state, run_parallel
 from tests.cluster.playbook import Run, run_playbook
 
@@ -24,10 +25,10 @@ def before(hosts: Mapping[str, Host], fresh_state_file: Path) -> Mapping[str, An
 
 
 @pytest.fixture(scope="module")
-def check_run(inventory: Path, before: Mapping[str, Any], check_mode_output_file: Path) -> Run:
+def check_run(inventory: Path, before: Mapping[str, Any], check_mode_output_file: Path, tmp_path_factory: pytest.TempPathFactory) -> Run:
     """The run in check mode. Later tests read its output from the file."""
     assert before
-    done = run_playbook("site", "--check", "--diff", inventory=inventory)
+    done = run_playbook("site", "--check", "--diff", write_hooks(tmp_path_factory.mktemp("hooks")), inventory=inventory)
     check_mode_output_file.write_text(done.output, encoding="utf-8")
     return done
 
@@ -42,6 +43,11 @@ def after(hosts: Mapping[str, Host], check_run: Run) -> Mapping[str, Any]:
 def test_check_mode_succeeds(check_run: Run, hosts: Mapping[str, Host]) -> None:
     assert check_run.code == 0, check_run.last_lines
     assert {name for name in hosts if not check_run.changed[name]} == set()
+
+
+def test_check_mode_runs_the_hooks_of_the_run(check_run: Run) -> None:
+    """New hosts have no hooks of their own."""
+    assert [call.split()[0] for call in hook_calls(check_run.flat_output)] == ["before_run", "after_run"]
 
 
 def test_check_mode_changes_no_host(before: Mapping[str, Any], after: Mapping[str, Any]) -> None:
