@@ -55,7 +55,7 @@ def test_newest_snapshot_has_the_latest_time_as_its_name(tmp_path: Path) -> None
 
 
 @pytest.mark.parametrize(
-    ("machine", "bits", "architecture"), [("aarch64", 64, "arm64"), ("aarch64", 32, "32-bit aarch64"), ("armv7l", 32, "armv7l")]
+    ("machine", "bits", "architecture"), [("aarch64", 64, "arm64"), ("aarch64", 32, "32-bit aarch64"), ("armv7l", 32, "arm")]
 )
 def test_architecture_needs_a_64_bit_system(machine: str, bits: int, architecture: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("platform.machine", lambda: machine)
