@@ -64,7 +64,8 @@ def tls_status(address: str, *, port: int, path: str, max_version: ssl.TLSVersio
 
 def describe(line: str) -> dict[str, object]:
     words = line.split()
-    address, port = words[3].rsplit(":", 1)
+    # A socket that is bound to an interface has its name after the address, as in 127.0.0.53%lo:53.
+    address, port = re.sub(r"%[^:]+", "", words[3]).rsplit(":", 1)
     process = re.search(r'"([^"]+)"', line)
     target, number, path = connect_address(address), int(port), sys.argv[1]
     return {
