@@ -17,6 +17,7 @@ from .background import BackgroundThreads
 
 CONFIG_MAPS = "/api/v1/namespaces/default/configmaps"
 LABEL = "quorate-test-probe"
+DELETED_AT_ONCE = 200
 # If the leader of etcd dies or hands over its leadership, etcd rejects the writes in progress with one of these errors. A load balancer
 # cannot retry them, so the client has to. A test accepts such an error if the retry succeeds.
 LEADER_CHANGE_ERRORS = ("etcdserver: request timed out", "raft proposal dropped")
@@ -99,8 +100,9 @@ class Probe(BackgroundThreads):
         selector = {"labelSelector": f"{LABEL}={self._tag}"}
         found = {item["metadata"]["name"] for item in self.api.get(CONFIG_MAPS, query=selector)["items"]}
         self.result.lost = sorted(set(self.result.acknowledged_writes) - found)
-        # The API server deletes hundreds of objects one after the other.
-        self.api.request(CONFIG_MAPS, method="DELETE", query=selector, timeout=120)
+        # The API server deletes them one after the other, and ends a request after a minute. A long test leaves thousands.
+        for _first in range(0, len(found), DELETED_AT_ONCE):
+            self.api.request(CONFIG_MAPS, method="DELETE", query={**selector, "limit": str(DELETED_AT_ONCE)}, timeout=120)
 
     def _repeat(self, send: Callable[[int], str], every: float) -> None:
         number = 0
