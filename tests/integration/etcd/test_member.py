@@ -184,7 +184,7 @@ def test_learners_of_interrupted_runs_are_promoted_or_removed(cluster: Cluster) 
     third.start(cluster=replaced["initial_cluster"])
     wait_until(lambda: cluster.members().get("m3") == "learner", "m3 has started")
     promoted = add_learner(cluster, second)
-    assert [line.split()[0] for line in promoted["plan"]] == ["Give", "Add"]
+    assert [line.split()[0] for line in promoted["plan"]] == ["Promote", "Add"]
     assert cluster.members()["m3"] == "voter"
     second.start(cluster=promoted["initial_cluster"])
     assert cluster.module("etcd_member", name="m2", peer_urls=[second.peer_url])["changed"]
