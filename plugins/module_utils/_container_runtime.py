@@ -44,14 +44,14 @@ def common(runtime: str, *, registries: Mapping[str, Any], proxy: Mapping[str, A
 
 
 def _config(runtime: str, *, registries: Mapping[str, Any], classes: Mapping[str, Any]) -> dict[str, Any]:
+    if runtime == DOCKER:
+        return {"registry-mirrors": registries.get(DOCKER_HUB, {}).get("mirrors") or []}
     handlers = {name: _handler(runtime, given) for name, given in classes.items()}
     if runtime == CONTAINERD:
         runtimes = {"plugins": {"io.containerd.cri.v1.runtime": {"containerd": {"runtimes": handlers}}}} if handlers else {}
         return {**({"imports": [CONTAINERD_LOGINS]} if _logins(registries) else {}), **runtimes}
-    if runtime == CRIO:
-        image = {"global_auth_file": CRIO_LOGINS} if _logins(registries) else {}
-        return {"crio": {"image": image, "runtime": {"runtimes": handlers}}}
-    return {"registry-mirrors": registries.get(DOCKER_HUB, {}).get("mirrors") or [], "runtimes": handlers}
+    image = {"global_auth_file": CRIO_LOGINS} if _logins(registries) else {}
+    return {"crio": {"image": image, "runtime": {"runtimes": handlers}}}
 
 
 def _handler(runtime: str, given: Mapping[str, Any]) -> dict[str, Any]:
@@ -60,7 +60,6 @@ def _handler(runtime: str, given: Mapping[str, Any]) -> dict[str, Any]:
     defaults: Mapping[str, Any] = {
         CONTAINERD: {"runtime_type": "io.containerd.runc.v2", "options": {"BinaryName": path, "SystemdCgroup": True}},
         CRIO: {"runtime_path": path},
-        DOCKER: {"path": path},
     }
     return _settings.merge(defaults[runtime] if path else {}, own)
 
@@ -172,6 +171,11 @@ def problems(
                 f"container_runtime_classes: {show(name)} is no lower-case name with settings",
                 "Set at least path, the program of the OCI runtime",
             )
+    if runtime == DOCKER and classes:
+        yield (
+            "container_runtime_classes is set, but cri-dockerd refuses pods with a runtime class",
+            "Set default-runtime and runtimes in container_runtime_config for all pods of the node, or choose another container_runtime_name",
+        )
     if runtime == CRIO and imports_archives:
         yield (
             "artifacts_images is archives, but CRI-O cannot import image archives",

@@ -69,7 +69,7 @@ def settings(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
         variables = {
             "test_runtimes": RUNTIMES,
             "test_registries": registry.as_mirror_of("registry.k8s.io"),
-            "container_runtime_classes": {"recorded": {"path": "/usr/local/bin/class.sh"}},
+            "test_classes": {"recorded": {"path": "/usr/local/bin/class.sh"}},
         }
         file = folder / "settings.json"
         file.write_text(json.dumps(variables), encoding="utf-8")
@@ -134,7 +134,7 @@ def test_pods_survive_a_restart_of_the_runtime(workload: Workload, hosts: Mappin
 
 
 @pytest.mark.usefixtures("changed")
-@pytest.mark.parametrize("node", EXPECTED)
+@pytest.mark.parametrize("node", ["m1", "w1"], ids=["containerd", "crio"])
 def test_pod_runs_with_its_runtime_class(node: str, workload: Workload, hosts: Mapping[str, Host], kubectl: Callable[..., str]) -> None:
     workload.apply(RUNTIME_CLASS.replace("NODE", node))
     pod = (f"--namespace={NAMESPACE}", f"pod/class-{node}")

@@ -32,7 +32,7 @@ argument_specs:
         default: {}
       container_runtime_classes:
         description:
-          - Further OCI runtimes, by the C(handler) of their RuntimeClass.
+          - Further OCI runtimes, by the C(handler) of their RuntimeClass. Docker does not support them.
           - C(path) is the program. All other settings are in the format of the container runtime.
         type: dict
         default: {}

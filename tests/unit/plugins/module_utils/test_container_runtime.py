@@ -109,7 +109,6 @@ CLASSES = {"nvidia": {"path": "/usr/bin/nvidia-container-runtime"}, "gvisor": {"
             id="containerd",
         ),
         pytest.param("crio", ["crio", "runtime", "runtimes"], {"runtime_path": "/usr/bin/nvidia-container-runtime"}, id="crio"),
-        pytest.param("docker", ["runtimes"], {"path": "/usr/bin/nvidia-container-runtime"}, id="docker"),
     ],
 )
 def test_runtime_classes(runtime: str, keys: list[str], nvidia: dict[str, Any]) -> None:
@@ -132,6 +131,7 @@ MIRROR = {"mirrors": ["https://hub.example.com"]}
         pytest.param("docker", {"imports_archives": True}, "", id="Docker imports archives"),
         pytest.param("crio", {"imports_archives": True}, "CRI-O cannot import image archives", id="CRI-O cannot import archives"),
         pytest.param("docker", {"registries": REGISTRIES}, "imagePullSecrets", id="login with Docker"),
+        pytest.param("docker", {"classes": CLASSES}, "cri-dockerd refuses pods with a runtime class", id="runtime class with Docker"),
         pytest.param("docker", {"registries": {"quay.io": MIRROR}}, "only for docker.io", id="other mirror with Docker"),
         pytest.param("docker", {"registries": {"docker.io": {"mirrors": ["https://a/b"]}}}, "with a path", id="path with Docker"),
         pytest.param("containerd", {"registries": {"https://quay.io": MIRROR}}, "is no HOST", id="URL as name"),

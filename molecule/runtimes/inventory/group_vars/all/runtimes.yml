@@ -8,11 +8,13 @@ cluster_versions:
   cri_dockerd: 0.4.6
   docker: 2.0.0-beta.24
 
-# The tests set these variables: the container runtime of each host, and a registry for CRI-O, which cannot import archives.
+# The tests set these variables: the container runtime of each host, runtime classes, and a registry for CRI-O, which cannot import archives.
 test_runtimes: {}
+test_classes: {}
 test_registries: {}
 container_runtime_name: "{{ test_runtimes[inventory_hostname] | default('containerd') }}"
 container_runtime_config: "{{ test_runtime_configs[container_runtime_name] }}"
+container_runtime_classes: "{{ {} if container_runtime_name == 'docker' else test_classes }}"
 container_runtime_registries: "{{ test_registries if container_runtime_name == 'crio' else {} }}"
 artifacts_images: "{{ 'registry' if container_runtime_name == 'crio' else 'archives' }}"
 
