@@ -9,6 +9,7 @@ A virtual machine is also a container. QEMU runs in it.
 from __future__ import annotations
 
 import hashlib
+import os
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import PurePath
@@ -66,6 +67,14 @@ def mac(address: str) -> str:
     return ":".join(["02", "71", *(f"{int(part):02x}" for part in address.split("."))])
 
 
+def go_threads(cores: int | None) -> int:
+    """How many cores each Go program in a container may use at once.
+
+    By default, each program wakes a thread for every core of the machine. With five hosts on two cores, that wastes a quarter of their time.
+    """
+    return max(1, (cores or 1) // 2)
+
+
 def arguments(host: Host, *, inventory: PurePath, image: str) -> list[str]:
     """The arguments of podman for the container of a host. README.md gives the reason for each."""
     flags = [
@@ -90,7 +99,7 @@ def arguments(host: Host, *, inventory: PurePath, image: str) -> list[str]:
     else:
         flags += ["--stop-signal", "SIGRTMIN+3", "--stop-timeout", "60", "--volume", f"{volume(host)}:/var/lib/containerd"]
         flags += ["--tmpfs", "/run", "--tmpfs", "/tmp"]
-        command = []
+        command = ["/sbin/init", f"systemd.setenv=GOMAXPROCS={go_threads(os.cpu_count())}"]
     digest = hashlib.sha256(repr((flags, image, command)).encode()).hexdigest()[:16]
     labels = {LABEL: "host", INVENTORY: str(inventory), ADDRESS: host.address, KIND: host.kind, SPECIFICATION: digest}
     flags += [word for name, value in labels.items() for word in ("--label", f"{name}={value}")]

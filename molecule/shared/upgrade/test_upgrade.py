@@ -8,7 +8,7 @@ import os
 import re
 import ssl
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -16,6 +16,7 @@ from typing import Any
 import pytest
 from testinfra.host import Host
 
+from lab import podman
 from lab import versions as lab_versions
 from tests.cluster import applications
 from tests.cluster.api import Api
@@ -35,6 +36,13 @@ ETCD = lab_versions.ETCD[lab_versions.minor(KUBERNETES)]
 MAX_MODULES = 30
 # Caches of file digests. Check mode updates them too.
 CACHE_FILES = ("/var/lib/quorate/digests.json", "/var/lib/quorate/artifact_digests.json")
+
+
+@pytest.fixture(scope="module", autouse=True)
+def preferred_control_plane(group_hosts: Callable[[str], list[str]]) -> Iterator[None]:
+    """Workers that start pods must not take the processors from the masters and etcd. That would look like a gap between writes."""
+    with podman.prefer_hosts(sorted({*group_hosts("masters"), *group_hosts("etcd")})):
+        yield
 
 
 @pytest.fixture(scope="module")

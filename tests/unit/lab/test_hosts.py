@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import os
 from dataclasses import replace
 from pathlib import PurePath
 from typing import Any
@@ -13,7 +14,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.lab import machine
-from ansible_collections.quorate.kubernetes.lab.hosts import Container, Plan, arguments, containers, plan, specification
+from ansible_collections.quorate.kubernetes.lab.hosts import Container, Plan, arguments, containers, go_threads, plan, specification
 from ansible_collections.quorate.kubernetes.lab.inventory import CONTAINER, MACHINE, Host
 from ansible_collections.quorate.kubernetes.lab.process import LabError
 
@@ -141,11 +142,16 @@ def test_specification_depends_on_the_host_and_the_image(host: Host, image: str)
 
 def test_arguments() -> None:
     words = arguments(M1, inventory=HERE, image="image:1")
-    assert words[-1] == "image:1"
+    assert words[-3:] == ["image:1", "/sbin/init", f"systemd.setenv=GOMAXPROCS={go_threads(os.cpu_count())}"]
     assert words[words.index("--ip") + 1] == "192.168.77.11"
     assert words[words.index("--network") + 1] == "quorate-192-168-77"
     assert words[words.index("--mac-address") + 1] == "02:71:c0:a8:4d:0b"
     assert "quorate-m1:/var/lib/containerd" in words
+
+
+@pytest.mark.parametrize(("cores", "threads"), [(None, 1), (1, 1), (2, 1), (3, 1), (16, 8)])
+def test_go_programs_use_half_of_the_cores(cores: int | None, threads: int) -> None:
+    assert go_threads(cores) == threads
 
 
 def test_arguments_of_a_machine() -> None:
