@@ -70,7 +70,7 @@ def mac(address: str) -> str:
 def go_threads(cores: int | None) -> int:
     """How many cores each Go program in a container may use at once.
 
-    By default, each program wakes a thread for every core of the machine. With five hosts on two cores, that wastes a quarter of their time.
+    By default, each program wakes a thread for every core of the machine. With five hosts on two cores, these threads delay each other.
     """
     return max(1, (cores or 1) // 2)
 

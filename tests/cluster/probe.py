@@ -16,6 +16,8 @@ from .api import Api
 from .background import BackgroundThreads
 
 CONFIG_MAPS = "/api/v1/namespaces/default/configmaps"
+# Every namespace has this object. A list would get slower with each object that the probes write, even with a limit.
+READ_OBJECT = f"{CONFIG_MAPS}/kube-root-ca.crt"
 LABEL = "quorate-test-probe"
 DELETED_AT_ONCE = 200
 # If the leader of etcd dies or hands over its leadership, etcd rejects the writes in progress with one of these errors. A load balancer
@@ -129,7 +131,7 @@ class Probe(BackgroundThreads):
         if time.monotonic() >= self._read_connection_ends:
             self._read_connection.close()
             self._read_connection_ends = time.monotonic() + self._keep_seconds
-        problem = self._request("GET", CONFIG_MAPS, accepted={200}, query={"limit": "1"}, connection=self._read_connection)
+        problem = self._request("GET", READ_OBJECT, accepted={200}, connection=self._read_connection)
         if problem or not self._keep_seconds:
             self._read_connection.close()
         self.result.reads += not problem

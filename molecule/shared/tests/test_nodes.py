@@ -70,8 +70,9 @@ def cpu_weight(host: Host, service: str) -> int:
     return int(run_command(host, f"cat /sys/fs/cgroup/{group}/cpu.weight || cat /sys/fs/cgroup/cpu/{group}/cpu.shares"))
 
 
-def test_requests_get_the_processor_before_other_services(hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]) -> None:
+def test_control_plane_gets_the_processor_before_other_services(hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]) -> None:
+    on_masters = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "api-load-balancer")
     services = [(name, "etcd") for name in group_hosts("etcd")]
-    services += [(name, service) for name in group_hosts("masters") for service in ("kube-apiserver", "api-load-balancer")]
+    services += [(name, service) for name in group_hosts("masters") for service in on_masters]
     found = {(name, service): cpu_weight(hosts[name], service) / cpu_weight(hosts[name], "systemd-journald") for name, service in services}
     assert found == dict.fromkeys(services, 10)
