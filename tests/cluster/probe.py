@@ -19,13 +19,20 @@ CONFIG_MAPS = "/api/v1/namespaces/default/configmaps"
 # Every namespace has this object. A list would get slower with each object that the probes write, even with a limit.
 READ_OBJECT = f"{CONFIG_MAPS}/kube-root-ca.crt"
 LABEL = "quorate-test-probe"
-DELETED_AT_ONCE = 200
 # If the leader of etcd dies or hands over its leadership, etcd rejects the writes in progress with one of these errors. A load balancer
 # cannot retry them, so the client has to. A test accepts such an error if the retry succeeds.
 LEADER_CHANGE_ERRORS = ("etcdserver: request timed out", "raft proposal dropped")
 # An API server that is killed still accepts connections for a moment, and closes them without a response. Clients in Go wait for a second
 # before they send such a request again (retryAfterResponse in client-go). The probe waits less, to notice short outages.
 DELAY_AFTER_BROKEN_CONNECTION = 0.3
+BROKEN_CONNECTION_ERRORS = (
+    "SSLZeroReturnError",
+    "SSLEOFError",
+    "ConnectionResetError",
+    "RemoteDisconnected",
+    # A healthy API server has lost its connection to etcd on the killed host. An immediate retry could reach the API server of that host.
+    "code = Unavailable desc = error reading from server",
+)
 
 
 def is_leader_change(problem: str) -> bool:
@@ -34,8 +41,8 @@ def is_leader_change(problem: str) -> bool:
 
 
 def is_broken_connection(problem: str) -> bool:
-    """Whether the server closed the connection of a request without a response."""
-    return any(name in problem for name in ("SSLZeroReturnError", "SSLEOFError", "ConnectionResetError", "RemoteDisconnected"))
+    """Whether the API server or etcd closed the connection of a request without a response."""
+    return any(words in problem for words in BROKEN_CONNECTION_ERRORS)
 
 
 @dataclass
@@ -45,7 +52,7 @@ class ProbeResult:
     Attributes:
         reads: the number of successful reads.
         acknowledged_writes: names of the objects whose creation was acknowledged.
-        failed: errors of requests that failed despite all retries.
+        failed: the last and the first error of each request that failed despite all retries.
         retried: errors of first attempts.
         lost: acknowledged writes that are missing at the end. Set by `find_lost_writes`.
         longest_gap: the longest time between two acknowledged writes, in seconds.
@@ -98,13 +105,10 @@ class Probe(BackgroundThreads):
         self.result = ProbeResult()
 
     def find_lost_writes(self) -> None:
-        """Compare the acknowledged writes with the objects in the cluster, then delete these objects."""
+        """Compare the acknowledged writes with the objects in the cluster. They stay, because deleting thousands takes minutes."""
         selector = {"labelSelector": f"{LABEL}={self._tag}"}
         found = {item["metadata"]["name"] for item in self.api.get(CONFIG_MAPS, query=selector)["items"]}
         self.result.lost = sorted(set(self.result.acknowledged_writes) - found)
-        # The API server deletes them one after the other, and ends a request after a minute. A long test leaves thousands.
-        for _first in range(0, len(found), DELETED_AT_ONCE):
-            self.api.request(CONFIG_MAPS, method="DELETE", query={**selector, "limit": str(DELETED_AT_ONCE)}, timeout=120)
 
     def _repeat(self, send: Callable[[int], str], every: float) -> None:
         number = 0
@@ -112,7 +116,7 @@ class Probe(BackgroundThreads):
         # Use a fixed schedule, so that a slow request does not delay the next one.
         while not self._stop.wait(max(0.0, due - time.monotonic())):
             number += 1
-            problem = send(number)
+            problem = first_problem = send(number)
             if problem:
                 self.result.retried.append(problem)
                 if is_broken_connection(problem):
@@ -124,7 +128,7 @@ class Probe(BackgroundThreads):
             while problem and time.monotonic() < end and not self._stop.wait(0.3):
                 problem = send(number)
             if problem:
-                self.result.failed.append(problem)
+                self.result.failed.append(f"{problem} (first attempt: {first_problem})")
             due = max(due + every, time.monotonic())
 
     def _read(self, number: int) -> str:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 import json
+import ssl
 import time
 from typing import Any
 
@@ -81,6 +82,26 @@ def test_failed_requests_are_reported() -> None:
         time.sleep(0.5)
     assert running_probe.result.failed
     assert all("503 unavailable" in problem for problem in running_probe.result.failed)
+
+
+def test_retry_waits_if_the_api_server_has_lost_its_connection_to_etcd() -> None:
+    class KilledHost(FakeServer):
+        """The first write loses its connection to etcd. Then the API server of the same host closes connections for a moment."""
+
+        killed_at = 0.0
+
+        def request(self, _path: str, *, method: str = "GET", body: Any = None, **_options: Any) -> Response:
+            if method == "POST" and not self.killed_at:
+                self.killed_at = time.monotonic()
+                return Response(500, "rpc error: code = Unavailable desc = error reading from server: EOF")
+            if method == "POST" and time.monotonic() < self.killed_at + 0.2:
+                raise ssl.SSLZeroReturnError
+            return super().request(_path, method=method, body=body)
+
+    with probe(KilledHost()) as running_probe:
+        wait(running_probe, writes=1)
+    assert running_probe.result.failed == []
+    assert len(running_probe.result.retried) == 1
 
 
 def test_error_in_the_probe_fails_the_test() -> None:
