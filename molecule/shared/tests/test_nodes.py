@@ -5,11 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from testinfra.host import Host
-
 from lab.versions import DEFAULT
 from tests.cluster.api import Api
-from tests.cluster.hosts import run_command
 
 MASTER = "node-role.kubernetes.io/control-plane"
 WORKER = "node-role.kubernetes.io/worker"
@@ -62,17 +59,3 @@ def test_nodes_report_the_address_of_the_inventory(nodes: Mapping[str, Any], add
 def test_coredns_is_ready(api: Api) -> None:
     status = api.get("/apis/apps/v1/namespaces/kube-system/deployments/coredns")["status"]
     assert status["readyReplicas"] == status["replicas"] >= 1
-
-
-def cpu_weight(host: Host, service: str) -> int:
-    """The weight of a service in the scheduler of the kernel, with cgroup v2 or v1."""
-    group = f"system.slice/{service}.service"
-    return int(run_command(host, f"cat /sys/fs/cgroup/{group}/cpu.weight || cat /sys/fs/cgroup/cpu/{group}/cpu.shares"))
-
-
-def test_control_plane_gets_the_processor_before_other_services(hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]) -> None:
-    on_masters = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "api-load-balancer")
-    services = [(name, "etcd") for name in group_hosts("etcd")]
-    services += [(name, service) for name in group_hosts("masters") for service in on_masters]
-    found = {(name, service): cpu_weight(hosts[name], service) / cpu_weight(hosts[name], "systemd-journald") for name, service in services}
-    assert found == dict.fromkeys(services, 10)

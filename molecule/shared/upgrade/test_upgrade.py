@@ -23,7 +23,7 @@ from tests.cluster.api import Api
 from tests.cluster.availability import UPGRADE_LOAD, readiness_checks, run_probes
 from tests.cluster.etcd import endpoint_status, find_leader, liveness_checks
 from tests.cluster.hooks import hook_calls, write_hooks
-from tests.cluster.hosts import changed_items, count_starts, managed_state, run_parallel, service_properties, start_times
+from tests.cluster.hosts import changed_items, count_starts, managed_state, run_command, run_parallel, service_properties, start_times
 from tests.cluster.monitor import AvailabilityMonitor
 from tests.cluster.playbook import Run, assert_ok, assert_unchanged, run_playbook
 from tests.cluster.probe import ProbeProcess, is_leader_change
@@ -34,15 +34,24 @@ from tests.cluster.workload import Workload
 KUBERNETES = lab_versions.DEFAULT["kubernetes"]
 ETCD = lab_versions.ETCD[lab_versions.minor(KUBERNETES)]
 MAX_MODULES = 30
+PREFERRED_UNITS = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "api-load-balancer")
 # Caches of file digests. Check mode updates them too.
 CACHE_FILES = ("/var/lib/quorate/digests.json", "/var/lib/quorate/artifact_digests.json")
 
 
 @pytest.fixture(scope="module", autouse=True)
-def preferred_control_plane(group_hosts: Callable[[str], list[str]]) -> Iterator[None]:
-    """Workers that start pods must not take the processors from the masters and etcd. That would look like a gap between writes."""
+def preferred_control_plane(hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]) -> Iterator[None]:
+    """All hosts share a few cores. Programs and pods that start must not take them from the control plane, which would look like a gap."""
+
+    def set_weight(weight: str) -> None:
+        units = " ".join(PREFERRED_UNITS)
+        command = f"for unit in {units}; do ! systemctl -q is-active $unit || systemctl set-property --runtime $unit CPUWeight={weight} || exit; done"
+        run_parallel(lambda name: run_command(hosts[name], command), hosts)
+
     with podman.prefer_hosts(sorted({*group_hosts("masters"), *group_hosts("etcd")})):
+        set_weight("1000")
         yield
+        set_weight("")
 
 
 @pytest.fixture(scope="module")
