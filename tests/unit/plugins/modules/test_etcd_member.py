@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import itertools
-import time
 from typing import Any
 
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import Cluster, EtcdError, Health, Member, Status
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
 from ansible_collections.quorate.kubernetes.plugins.modules import etcd_member
 
 MEMBERS = tuple(Member(number, f"m{number}", (f"p{number}",), (f"c{number}",)) for number in (1, 2))
@@ -18,16 +18,30 @@ HEALTHY = Health(live=True, ready=True, status=STATUS)
 UNHEALTHY = Health(live=False, ready=False, cause="connection refused")
 
 
+class Clock:
+    """Replaces the module time. It advances only during a sleep, so a busy machine does not change the result."""
+
+    def __init__(self) -> None:
+        self._now = 0.0
+
+    def monotonic(self) -> float:
+        return self._now
+
+    def sleep(self, seconds: float) -> None:
+        self._now += seconds
+
+
 class FakeClient:
     """A cluster whose second member has these states, in turn. None stands for a cluster without quorum."""
 
     def __init__(self, *states: Health | None) -> None:
         self._states = itertools.cycle(states)
+        self.clock = Clock()
         self.requests: list[tuple[float, bool]] = []
 
     def cluster(self) -> Cluster:
         state = next(self._states)
-        self.requests.append((time.monotonic(), state is HEALTHY))
+        self.requests.append((self.clock.monotonic(), state is HEALTHY))
         if state is None:
             raise EtcdError("No member of etcd answers through the quorum.")
         return Cluster(1, MEMBERS, {1: HEALTHY, 2: state})
@@ -35,6 +49,7 @@ class FakeClient:
 
 def member(client: FakeClient, monkeypatch: pytest.MonkeyPatch, *, timeout: float) -> etcd_member.EtcdMember:
     monkeypatch.setattr(_client, "POLL_SECONDS", 0.005)
+    monkeypatch.setattr(_host, "time", client.clock)
     connection = dict.fromkeys(("endpoint", "ca", "certificate", "key", "etcdctl"), "")
     params: dict[str, Any] = {**connection, "endpoints": [], "timeout": timeout}
     module = etcd_member.EtcdMember(params)
