@@ -13,7 +13,7 @@ from pathlib import Path
 
 from . import image, inventory, paths, platform, runtimes, setup
 from .binaries import Builder
-from .podman import Lab
+from .podman import Lab, parallel
 from .process import LabError, locked, print_status
 from .versions import ONLY_FOR_TESTS, PACKAGES, packages_to_build
 
@@ -92,8 +92,7 @@ def run_command(options: argparse.Namespace) -> None:
     elif options.command == "destroy":
         lab.destroy(inventory=options.inventory and options.inventory.resolve(), delete_cache=options.cache)
     else:
-        for name in options.names:
-            getattr(lab, options.command)(name)
+        parallel(getattr(lab, options.command), options.names)
 
 
 def main() -> int:

@@ -15,6 +15,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from typing import TypeVar
 
 from . import image, machine
 from .hosts import LABEL, Container, Plan, arguments, containers, plan, volume
@@ -36,6 +37,8 @@ DEFAULT_WEIGHT = 1024
 HOSTS_WEIGHT = 20 * DEFAULT_WEIGHT
 PREFERRED_WEIGHT = 8 * DEFAULT_WEIGHT
 
+T = TypeVar("T")
+
 IMAGES: Mapping[str, Callable[..., str]] = {
     CONTAINER: image.ensure,
     **{kind: functools.partial(machine.ensure, kind=kind) for kind in machine.PROCESSORS},
@@ -52,7 +55,7 @@ def existing() -> list[Container]:
     return containers(json.loads(podman("ps", "--all", "--format", "json") or "[]"), processes=processes)
 
 
-def parallel(action: Callable[[Host], None], hosts: Iterable[Host]) -> None:
+def parallel(action: Callable[[T], None], hosts: Iterable[T]) -> None:
     """Call a function for all hosts in parallel. Report all failures."""
     with ThreadPoolExecutor(max_workers=8) as pool:
         futures = [pool.submit(action, host) for host in hosts]
@@ -102,6 +105,8 @@ class Lab:
         podman("kill", "--signal", "KILL", name, check=False)
         podman("wait", name)
         self._disconnect(host)
+        # Without its MAC address, a connection from this machine fails after 3 seconds, instead of after the 10 that SSH waits.
+        run(as_root(["ip", "neighbour", "flush", "to", host.address]), check=False)
         print_status(f"{name}: off")
 
     def start(self, name: str) -> None:

@@ -13,7 +13,7 @@ from .paths import Cache
 from .process import LabError, as_root, print_status, run, run_long
 
 PACKAGES = (
-    "podman", "runc", "netavark", "aardvark-dns", "iptables",  # containers
+    "podman", "runc", "netavark", "aardvark-dns", "iptables", "iproute2",  # containers
     "mmdebstrap", "openssh-client",  # their image, and access to them
     "gcc", "libc6-dev",  # flannel and pause have parts in C
     "python3-venv", "ca-certificates",
