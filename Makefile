@@ -19,6 +19,8 @@ export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 export ANSIBLE_CONFIG := $(CURDIR)/ansible.cfg
 # Many images for CI set it. Each of the hundreds of runs in the tests would then compile the collection again.
 unexport PYTHONDONTWRITEBYTECODE
+# With this one, Python on the control node reads each module from its standard input byte by byte.
+unexport PYTHONUNBUFFERED
 LAB := $(VENV)/bin/python -m lab
 
 # The versions of etcd for the integration tests.

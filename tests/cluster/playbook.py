@@ -46,7 +46,7 @@ def playbook_command(name: str, *, inventory: Path, arguments: tuple[str, ...]) 
 
 def environment() -> dict[str, str]:
     # The tests parse the output, so it must not have colours.
-    return {**os.environ, "ANSIBLE_FORCE_COLOR": "0", "ANSIBLE_NOCOLOR": "1", "PYTHONUNBUFFERED": "1"}
+    return {**os.environ, "ANSIBLE_FORCE_COLOR": "0", "ANSIBLE_NOCOLOR": "1"}
 
 
 def run_playbook(name: str, *arguments: str, inventory: Path) -> Run:

@@ -11,8 +11,8 @@ from xdist.scheduler import LoadScopeScheduling
 SHARED_FIXTURE = ("api", "certificates", "components", "logs")
 # These tests measure no times, and run no program that has deadlines. So `make test` can run them while a scenario waits.
 UNTIMED = ("artifacts", "certificates", "compromised")
-# This file has the longest test. If it came last, the other workers would have nothing to do.
-FIRST = "test_version.py"
+# These files have the longest tests, which mostly wait. If they came last, the other workers would have nothing to do.
+FIRST = ("test_version.py", "test_log_shipper.py")
 
 
 class DirectoryScheduling(LoadScopeScheduling):
@@ -28,7 +28,7 @@ def pytest_itemcollected(item: pytest.Item) -> None:
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    items.sort(key=lambda item: item.path.name != FIRST)
+    items.sort(key=lambda item: item.path.name not in FIRST)
 
 
 def pytest_xdist_make_scheduler(config: pytest.Config, log: Any) -> DirectoryScheduling:

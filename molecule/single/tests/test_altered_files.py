@@ -16,7 +16,8 @@ CERTIFICATE_SUFFIXES = (".crt", ".key")
 
 
 def digests(host: Host, paths: list[str]) -> dict[str, str]:
-    lines = run_command(host, f"sha256sum {' '.join(paths)}").splitlines()
+    # OpenSSL uses the SHA instructions of the processor, which sha256sum does not.
+    lines = run_command(host, f"openssl sha256 -r {' '.join(paths)}").splitlines()
     return {line.split(maxsplit=1)[1]: line.split()[0] for line in lines}
 
 

@@ -7,9 +7,11 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import functools
 import json
 import os
 import socket
+import ssl
 import subprocess
 import threading
 import time
@@ -29,6 +31,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory impo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 from tests import certificates
+from tests.cluster.api import Api
 from tests.integration.module_process import run_module
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -91,7 +94,7 @@ def _pem(key: ec.EllipticCurvePrivateKey) -> bytes:
 
 @dataclass
 class Cluster:
-    """A running API server. Tests check it with kubectl, independently of the modules."""
+    """A running API server. Tests check it with kubectl or plain requests, independently of the modules."""
 
     folder: Path
     server: str
@@ -103,6 +106,18 @@ class Cluster:
         assert done.returncode == 0 or not check, done.stderr
         return done.stdout
 
+    @functools.cached_property
+    def api(self) -> Api:
+        """A client for frequent requests. Each start of kubectl needs a tenth of a second of processor time."""
+        pki = self.folder / "pki"
+        context = ssl.create_default_context(cafile=pki / "kubernetes/ca.crt")
+        context.load_cert_chain(pki / "admin.crt", pki / "admin.key")
+        return Api(server=self.server, context=context)
+
+    def patch(self, path: str, patch: dict[str, Any]) -> None:
+        response = self.api.request(path, method="PATCH", body=patch, headers={"Content-Type": "application/merge-patch+json"})
+        assert response.status == 200, response.text
+
     def get(self, *arguments: str) -> Any:
         """An object or a list from kubectl get. None if it does not exist."""
         return json.loads(self.kubectl("get", *arguments, "--output", "json", "--ignore-not-found") or "null")
@@ -112,21 +127,22 @@ class Cluster:
 
     def create_node(self, name: str, *, ready: bool = True, version: str = "v1.37.1") -> None:
         """Create a node, and set the status that its kubelet would report."""
-        self.create({"apiVersion": "v1", "kind": "Node", "metadata": {"name": name}})
+        response = self.api.request("/api/v1/nodes", method="POST", body={"metadata": {"name": name}})
+        assert response.status == 201, response.text
         # The controller that removes this taint of new nodes does not run here, because it needs leases.
-        self.kubectl("taint", "node", name, "node.kubernetes.io/not-ready-")
+        self.patch(f"/api/v1/nodes/{name}", {"spec": {"taints": None}})
         self.set_node_status(name, ready=ready, version=version)
 
     def set_node_status(self, name: str, *, ready: bool, version: str = "v1.37.1") -> None:
         condition = {"type": "Ready", "status": str(ready), "reason": "KubeletReady" if ready else "KubeletNotReady"}
         condition["message"] = "kubelet is posting ready status" if ready else "cni plugin not initialized"
         status = {"conditions": [condition], "nodeInfo": {"kubeletVersion": version}}
-        self.kubectl("patch", "node", name, "--subresource", "status", "--type", "merge", "--patch", json.dumps({"status": status}))
+        self.patch(f"/api/v1/nodes/{name}/status", {"status": status})
 
     def set_pod_running(self, name: str, namespace: str) -> None:
         """Set the status that a kubelet would report for a running pod."""
-        patch = json.dumps({"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}})
-        self.kubectl("patch", "pod", name, "--namespace", namespace, "--subresource", "status", "--type", "merge", "--patch", patch)
+        status = {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}
+        self.patch(f"/api/v1/namespaces/{namespace}/pods/{name}/status", {"status": status})
 
     def access(self, *, user: str = "quorate:installer", group: str = "system:masters") -> dict[str, Any]:
         """The arguments of a module that connect it to the API server."""
@@ -188,9 +204,9 @@ class SimulatedKubelets:
 
     def _update_pods(self) -> None:
         while not self._stop.wait(0.2):
-            # kubectl fails if a pod changes at the same time. The next iteration tries again.
+            # A request fails if its pod changes at the same time. The next iteration tries again.
             with contextlib.suppress(AssertionError):
-                for pod in (self._cluster.get("pods", "--namespace", self._namespace) or {}).get("items", []):
+                for pod in self._cluster.api.get(f"/api/v1/namespaces/{self._namespace}/pods")["items"]:
                     self._update_pod(pod)
 
     def _update_pod(self, pod: dict[str, Any]) -> None:
@@ -199,7 +215,7 @@ class SimulatedKubelets:
         if not node:
             self._bind(name, namespace, pod["spec"].get("affinity"))
         elif node in self._nodes and pod["metadata"].get("deletionTimestamp"):
-            self._cluster.kubectl("delete", "pod", name, "--namespace", namespace, "--grace-period", "0", "--force")
+            self._cluster.api.request(f"/api/v1/namespaces/{namespace}/pods/{name}", method="DELETE", body={"gracePeriodSeconds": 0})
         elif node in self._nodes and pod["status"].get("phase") == "Pending":
             self._cluster.set_pod_running(name, namespace)
 
@@ -209,12 +225,11 @@ class SimulatedKubelets:
             terms = affinity["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"]["nodeSelectorTerms"]
             nodes = [node for node in terms[0]["matchFields"][0]["values"] if node in self._nodes]
         else:
-            nodes = [node for node in self._nodes if not self._cluster.get("node", node)["spec"].get("unschedulable")]
+            nodes = [node for node in self._nodes if not self._cluster.api.get(f"/api/v1/nodes/{node}")["spec"].get("unschedulable")]
         if nodes:
             target = {"apiVersion": "v1", "kind": "Node", "name": nodes[0]}
             binding = {"apiVersion": "v1", "kind": "Binding", "metadata": {"name": name, "namespace": namespace}, "target": target}
-            path = f"/api/v1/namespaces/{namespace}/pods/{name}/binding"
-            self._cluster.kubectl("create", "--raw", path, "--filename", "-", stdin=json.dumps(binding))
+            self._cluster.api.request(f"/api/v1/namespaces/{namespace}/pods/{name}/binding", method="POST", body=binding)
 
 
 def wait_for(condition: Callable[[], bool], *, description: str, timeout: float = 60.0) -> None:

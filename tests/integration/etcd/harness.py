@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import base64
 import contextlib
+import http.client
 import itertools
 import json
 import os
 import shutil
 import signal
+import ssl
 import subprocess
 import threading
 import time
@@ -202,12 +204,10 @@ class Cluster:
             raise AssertionError(f"{error}\n{logs}") from None
         return hosts
 
-    def etcdctl(
-        self, *arguments: str, host: Host | None = None, check: bool = True, certificate: str = "operator", all_endpoints: bool = False
-    ) -> str:
+    def etcdctl(self, *arguments: str, host: Host | None = None, check: bool = True, certificate: str = "operator") -> str:
         """Run etcdctl. Tests use it to check the cluster independently of the modules."""
         target = host or self.running[0]
-        environment = self._environment(list(self.hosts.values()) if all_endpoints else [target], certificate)
+        environment = self._environment([target], certificate)
         program = str(binaries(target.version) / "etcdctl")
         done = subprocess.run([program, *arguments], env=environment, capture_output=True, text=True, timeout=30, check=False)
         if check and done.returncode != 0:
@@ -327,6 +327,46 @@ def etcd_cluster(folder: Path) -> Iterator[Cluster]:
         cluster.stop()
 
 
+class Writer:
+    """Writes to the running members in turn, over HTTP. Starting etcdctl for each write would need half a core."""
+
+    TIMEOUT = 0.5
+    # How long it leaves out a member after a failed write.
+    PAUSE = 1.0
+
+    def __init__(self, cluster: Cluster) -> None:
+        self._cluster = cluster
+        self._context = ssl.create_default_context(cafile=cluster.authority.path)
+        self._context.load_cert_chain(cluster.authority.folder / "operator.crt", cluster.authority.folder / "operator.key")
+        self._connections: dict[str, http.client.HTTPSConnection] = {}
+        self._paused_until: dict[str, float] = {}
+        self._turns = itertools.count()
+
+    def put(self, key: str, value: str) -> bool:
+        """Whether a member has acknowledged the write."""
+        addresses = [host.address for host in self._cluster.running if self._paused_until.get(host.address, 0) < time.monotonic()]
+        if not addresses:
+            return False
+        address = addresses[next(self._turns) % len(addresses)]
+        if address not in self._connections:
+            self._connections[address] = http.client.HTTPSConnection(address, 2379, context=self._context, timeout=self.TIMEOUT)
+        connection = self._connections[address]
+        body = {"key": base64.b64encode(key.encode()).decode(), "value": base64.b64encode(value.encode()).decode()}
+        with contextlib.suppress(OSError, http.client.HTTPException):
+            connection.request("POST", "/v3/kv/put", json.dumps(body))
+            response = connection.getresponse()
+            response.read()
+            if response.status == 200:
+                return True
+        connection.close()
+        self._paused_until[address] = time.monotonic() + self.PAUSE
+        return False
+
+    def close(self) -> None:
+        for connection in self._connections.values():
+            connection.close()
+
+
 @contextlib.contextmanager
 def continuous_writes(cluster: Cluster) -> Iterator[list[str]]:
     """Write to the cluster all the time, and watch the writes. Yield the list of acknowledged values.
@@ -339,12 +379,13 @@ def continuous_writes(cluster: Cluster) -> Iterator[list[str]]:
 
     def write() -> int:
         number = 0
-        # Pause between writes, because the members need the same CPU cores.
-        while not stop.wait(0.05):
-            value = str(number)
-            if cluster.etcdctl("put", f"probe/{value}", value, all_endpoints=True, check=False).strip() == "OK":
-                acknowledged.append(value)
-            number += 1
+        with contextlib.closing(Writer(cluster)) as writer:
+            # Pause between writes, because the members need the same CPU cores.
+            while not stop.wait(0.05):
+                value = str(number)
+                if writer.put(f"probe/{value}", value):
+                    acknowledged.append(value)
+                number += 1
         return number
 
     with cluster.watch("probe/") as events, ThreadPoolExecutor(1) as pool:
