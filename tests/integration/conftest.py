@@ -12,7 +12,7 @@ SHARED_FIXTURE = ("api", "certificates", "components", "logs")
 # These tests measure no times, and run no program that has deadlines. So `make test` can run them while a scenario waits.
 UNTIMED = ("artifacts", "certificates", "compromised")
 # These files have the longest tests, which mostly wait. If they came last, the other workers would have nothing to do.
-FIRST = ("test_version.py", "test_log_shipper.py")
+FIRST = ("test_version.py", "test_snapshot.py", "test_log_shipper.py")
 
 
 class DirectoryScheduling(LoadScopeScheduling):
