@@ -20,6 +20,8 @@ extends_documentation_fragment:
   - result_format_callback
 """
 
+import io
+import sys
 from typing import Any
 
 from ansible.plugins.callback.default import CallbackModule as DefaultCallback
@@ -39,6 +41,12 @@ class CallbackModule(DefaultCallback):
         super().set_options(*arguments, **options)
         # The default output then prints the name of a task only before its first shown result.
         self.set_option("display_skipped_hosts", False)
+
+    def v2_playbook_on_start(self, playbook: Any) -> None:
+        # Warnings go to standard error at once. In a log of both streams, they would come before the name of their task.
+        if isinstance(sys.stdout, io.TextIOWrapper):
+            sys.stdout.reconfigure(line_buffering=True)
+        super().v2_playbook_on_start(playbook)
 
     def v2_playbook_on_play_start(self, play: Any) -> None:
         # The default output reads it when it prints a task.

@@ -62,7 +62,7 @@ def test_only_changes_reports_warnings_and_failures_are_shown(tmp_path: Path) ->
     }
     completed = subprocess.run(
         [str(Path(sys.executable).with_name("ansible-playbook")), "--inventory=m1,", "--connection=local", str(tmp_path / "book.yml")],
-        env={**os.environ, **settings},
+        env={**os.environ, **settings, "PYTHONUNBUFFERED": ""},
         cwd=ROOT,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
