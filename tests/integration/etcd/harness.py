@@ -26,6 +26,7 @@ from cryptography.x509.oid import ExtendedKeyUsageOID
 
 from ansible_collections.quorate.kubernetes.lab import paths as lab_paths
 from tests import certificates
+from tests.cluster.api import Api
 from tests.integration.module_process import run_module
 
 NEWER, OLDER = "3.7.3", "3.6.16"
@@ -348,15 +349,13 @@ class Writer:
         if not addresses:
             return False
         address = addresses[next(self._turns) % len(addresses)]
+        member = Api(server=f"https://{address}:2379", context=self._context, timeout=self.TIMEOUT)
         if address not in self._connections:
-            self._connections[address] = http.client.HTTPSConnection(address, 2379, context=self._context, timeout=self.TIMEOUT)
+            self._connections[address] = member.connection()
         connection = self._connections[address]
         body = {"key": base64.b64encode(key.encode()).decode(), "value": base64.b64encode(value.encode()).decode()}
-        with contextlib.suppress(OSError, http.client.HTTPException):
-            connection.request("POST", "/v3/kv/put", json.dumps(body))
-            response = connection.getresponse()
-            response.read()
-            if response.status == 200:
+        with contextlib.suppress(OSError):
+            if member.request("/v3/kv/put", method="POST", body=body, connection=connection).status == 200:
                 return True
         connection.close()
         self._paused_until[address] = time.monotonic() + self.PAUSE
