@@ -80,7 +80,13 @@ def process_tree(pid: int) -> Iterator[int]:
 
 def kill_process_tree(pid: int) -> None:
     """Kill a run and everything that it started, as if the control node had crashed."""
-    for each in list(process_tree(pid)):
+    stopped = []
+    # Stop each process before its children are listed. A worker that started after the list would survive, and run the next task.
+    for each in process_tree(pid):
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(each, signal.SIGSTOP)
+            stopped.append(each)
+    for each in stopped:
         with contextlib.suppress(ProcessLookupError):
             os.kill(each, signal.SIGKILL)
 
