@@ -51,6 +51,8 @@ def test_next_run_promotes_a_learner_after_a_killed_run(
     assert_unchanged(assert_ok(run_playbook("site", inventory=three_members)))
 
 
+# The next test replaces a member without data in the short run too.
+@pytest.mark.long
 def test_member_without_data_is_replaced(
     three_members: Path,
     api: Api,
