@@ -85,7 +85,7 @@ lint: venv ## check style and types: ruff, mypy, yamllint, ansible-lint, changel
 unit: venv ## unit tests
 	@pytest tests/unit --numprocesses 2 $(ARGS)
 
-# `make test` leaves the lab and the tests to the target lint. Here they would need a third of the time.
+# `make test` leaves the lab and the tests to the target lint, because pylint is slow.
 .PHONY: sanity
 sanity: venv ## run ansible-test sanity
 	@tests/gate/ansible_test.sh sanity --venv $(if $(QUORATE_TEST_SHORT),--exclude=lab/ --exclude=molecule/ --exclude=tests/) $(ARGS)
