@@ -33,7 +33,7 @@
   tasks:
     - name: Decide the order in which hosts are changed
       # From the registered results etcd_plan, masters_plan, workers_plan and reboot_plan of each host.
-      # Each step has a host and a stage, such as restart_api_servers. The rules are in plugins/module_utils/_components/_rollout_plan.py.
+      # Each step has a host and a stage, such as restart_api_servers. The rules are in plugins/plugin_utils/_components/_rollout_plan.py.
       quorate.kubernetes.rollout:
         drain: "{{ __plan_drains | default(false) }}"
       register: cluster_rollout

@@ -7,13 +7,14 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan, _progress
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
     _component_definitions,
     _host_action,
     _observation,
     _templates,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _progress
 
 
 class ActionModule(_host_action.HostAction):

@@ -9,8 +9,8 @@ import dataclasses
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _bootstrap_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _bootstrap_plan
 
 BOOTSTRAP = "/etc/etcd/bootstrap.env"
 KUBERNETES_COMPONENTS = frozenset(["kube-apiserver", "kubelet"])

@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _healing_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _fitness
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _healing_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
 
 
 def pair(topology: Mapping[str, Any], hostvars: Mapping[str, Any], *, dead: Sequence[str], data: str) -> dict[str, str]:

@@ -9,9 +9,9 @@ import time
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _fitness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _upgrade
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups, _host_action, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
 
 
 def groups(observation: Mapping[str, Any], *, versions: Mapping[str, str], kinds: Collection[str]) -> list[str]:

@@ -13,8 +13,8 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _plan as _components_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
 
 RETURNING = "etcd_returning"
 """Group of the etcd hosts that have data of this cluster but are down."""

@@ -41,8 +41,8 @@ from typing import Any
 
 from ansible import context
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _failure, _restarts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _failure, _restarts
 
 
 def failure_report(_input: Sequence[str], hostvars: Mapping[str, Any]) -> str:

@@ -17,8 +17,9 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _pins, _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
 from lab import releases
 
 LIST = releases.DIGESTS

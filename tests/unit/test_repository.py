@@ -15,7 +15,7 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.doc_fragments import _attributes
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _variable_rules
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _variable_rules
 from tests.cluster import cis
 from tests.gate import pages
 

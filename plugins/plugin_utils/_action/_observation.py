@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observation_shape
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _observation_shape
 
 FACT = "host_observation"
 

@@ -11,11 +11,12 @@ import re
 from collections.abc import Callable, Collection, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _container_runtime
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan as _artifacts_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory._variables import Declared
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _container_runtime
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variables import Declared
 
 TEMPLATE = "_template"
 UNIT_TEMPLATES = "node_unit_templates"

@@ -19,8 +19,9 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from typing import IO, Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression, _pins, _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
 
 BLOCK = 1 << 20
 

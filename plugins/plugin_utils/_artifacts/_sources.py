@@ -19,11 +19,11 @@ from typing import Any
 
 from ansible.module_utils.urls import open_url
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _pins, _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._pins import Origin, Pin, Pins
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError, Pinned
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _cache
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _cache, _pins
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._cache import BLOCK, Cache, LockFile
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._pins import Origin, Pin, Pins
 
 PARALLEL = 4
 

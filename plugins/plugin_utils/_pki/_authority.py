@@ -23,10 +23,10 @@ from typing import TYPE_CHECKING, Any, Optional
 from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultLib, VaultSecret
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model, _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _plan, _x509
 
 if TYPE_CHECKING:
     from cryptography import x509

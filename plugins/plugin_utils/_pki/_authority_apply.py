@@ -19,9 +19,9 @@ import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model, _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _key_encryption, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _key_encryption, _plan, _x509
 
 LOCK = ".lock"
 SECRETS = (_authority.SIGNING_KEY, _authority.ENCRYPTION_KEYS)

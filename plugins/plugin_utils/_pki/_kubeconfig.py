@@ -13,8 +13,7 @@ from typing import TYPE_CHECKING, Any, Optional
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _plan, _x509
 
 if TYPE_CHECKING:
     from cryptography import x509

@@ -13,8 +13,8 @@ import ipaddress
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Optional, Union
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model, _plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _key_encryption
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _key_encryption, _plan
 
 try:
     from cryptography import x509

@@ -13,10 +13,10 @@ from typing import TypeVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _maintenance_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _fitness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _upgrade
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority_apply
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
 

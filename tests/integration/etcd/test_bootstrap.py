@@ -6,8 +6,8 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.action.etcd_bootstrap import BOOTSTRAP, decisions
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._bootstrap_plan import Decision
 from ansible_collections.quorate.kubernetes.plugins.modules import host_facts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._bootstrap_plan import Decision
 
 from .harness import Cluster, Host, wait_until
 from .test_member import VOTERS, add_learner, join, remove_member

@@ -7,7 +7,7 @@ import subprocess
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._flags import FLAGS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._flags import FLAGS
 
 from .harness import NEWER, OLDER, binaries
 

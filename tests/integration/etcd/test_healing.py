@@ -12,7 +12,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _healing_plan, _snapshot_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _healing_plan
 
 from .harness import NEWER, OLDER, Cluster, Host, binaries, wait_until
 

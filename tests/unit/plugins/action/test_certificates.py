@@ -16,9 +16,9 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import certificates as action
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _apply, _observe, _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _apply, _observe
 from ansible_collections.quorate.kubernetes.plugins.modules import certificates as module
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _plan
 
 OWNER, GROUP = getpass.getuser(), grp.getgrgid(os.getgid()).gr_name
 

@@ -12,8 +12,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.action import kubeconfig
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _rotation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _plan, _rotation
 
 SETTINGS = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
 

@@ -8,7 +8,8 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import rollout
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan, _rollout_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
 
 TOPOLOGY: dict[str, Any] = {"run": "7", "masters": ["m1"], "etcd": ["m1", "e1"]}
 NODE = {"actions": {"kubelet": "restart"}}

@@ -11,8 +11,8 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _expulsion
 from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory._expulsion import ExposedSecrets, Expulsion
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory._model import Inventory, inventory_problems
 from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory._record import RecordError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory, inventory_problems
 
 ROOT = Path(__file__).resolve().parents[5]
 NOW = 1797494400.0  # 2026-12-17T08:00:00Z

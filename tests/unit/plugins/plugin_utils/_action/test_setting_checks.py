@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory._variables import Declared
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _setting_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variables import Declared
 
 KNOWN = Declared(
     specs={

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _failure
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _failure
 
 NOT_READY = {
     "component": "kube-apiserver",

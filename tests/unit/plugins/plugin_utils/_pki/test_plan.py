@@ -8,7 +8,7 @@ from typing import Any, Optional
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as c
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _plan as p
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _plan as p
 
 NOW = 1_800_000_000.0
 ISSUER = p.Issuer(fingerprint="issuer", chain=(), not_after=NOW + 3000 * p.DAY)

@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _topology
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory._model import Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
 DEFAULTS: dict[str, Any] = {
     "cluster_name": "kubernetes",

@@ -7,8 +7,8 @@ import dataclasses
 import pytest
 from ansible.utils.helpers import pct_to_int
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _rollout_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._rollout_plan import Cluster, HostPlan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._rollout_plan import Cluster, HostPlan
 
 CONTROLLERS = {"kube-controller-manager": "restart", "kube-scheduler": "restart"}
 NODE = {"kubelet": "restart", "kube-proxy": "restart"}

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._operations._removal_plan import ClusterState, Removal, Request, plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._removal_plan import ClusterState, Removal, Request, plan
 
 MASTER, WORKER = ("etcd", "master"), ("worker",)
 

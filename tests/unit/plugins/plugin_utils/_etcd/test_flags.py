@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._flags import FLAGS, problems
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._flags import FLAGS, problems
 
 OLD, NEW = (3, 6), (3, 7)
 

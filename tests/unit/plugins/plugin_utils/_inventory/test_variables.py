@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _variables
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _variables
 
 KNOWN = _variables.declared(
     {

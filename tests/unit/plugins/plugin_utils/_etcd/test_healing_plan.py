@@ -7,8 +7,8 @@ import re
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _healing_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._healing_plan import Decision, Entry, Limits, Memory, State, View
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _healing_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._healing_plan import Decision, Entry, Limits, Memory, State, View
 
 NOW = 1_000_000.0
 AUTOMATIC = Limits(after=300, cooldown=1800, per_day=3)

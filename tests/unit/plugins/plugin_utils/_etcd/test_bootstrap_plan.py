@@ -12,9 +12,9 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.action import rollout
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _plan as _components_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _rollout_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _bootstrap_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._bootstrap_plan import Observation, decide, parse_bootstrap
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _bootstrap_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._bootstrap_plan import Observation, decide, parse_bootstrap
 
 ROOT = Path(__file__).resolve().parents[5]
 CLUSTER = "m1=https://192.0.2.1:2380,m2=https://192.0.2.2:2380,m3=https://192.0.2.3:2380"

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._observation_shape import problem
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._observation_shape import problem
 
 FILE = {"digest": "00", "mode": "0600", "owner": "root", "group": "root", "changed": 1.0}
 UNIT = {

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _restarts
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._restarts import Restart
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _restarts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._restarts import Restart
 
 
 @pytest.mark.parametrize(

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _progress
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import Component, Ready
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import ComponentStep
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _progress
 
 RESTART = [ComponentStep("write", "/etc/web"), ComponentStep("restart", "web.service")]
 

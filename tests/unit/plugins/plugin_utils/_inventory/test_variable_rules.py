@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _variable_rules
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _variable_rules
 
 WEEK = 604800
 TIMEOUTS = (

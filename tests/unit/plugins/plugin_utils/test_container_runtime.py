@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 import tomllib
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _container_runtime
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _container_runtime
 
 CERTIFICATE = "-----BEGIN CERTIFICATE-----\nMII\n-----END CERTIFICATE-----\n"
 REGISTRIES: dict[str, Any] = {

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _upgrade
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
 
 
 def component(program: str) -> dict[str, dict[str, str]]:

@@ -13,9 +13,10 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _pins, _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._pins import Origin, Pins
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError, Target
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._pins import Origin, Pins
 
 ROLE = Path(__file__).parents[5] / "roles/artifacts"
 CATALOGUE = _component_table.artifacts()

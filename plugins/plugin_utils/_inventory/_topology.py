@@ -12,8 +12,6 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _flags as _etcd_flags
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory._model import Inventory, inventory_problems
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
     address,
     closest,
@@ -24,6 +22,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
     network,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _flags as _etcd_flags
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory, inventory_problems
 
 CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane:NoSchedule"
 LOOPBACK = "127.0.0.1"

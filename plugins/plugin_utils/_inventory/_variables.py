@@ -14,9 +14,9 @@ import fnmatch
 from collections.abc import Iterable, Mapping
 from typing import Any, Callable, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _variable_rules
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import closest, distance
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _variable_rules
 
 # Variables that the collection sets during a run. This includes facts, which Ansible also makes variables by default.
 RUNTIME_NAMES = ("cluster_topology", "*_plan", "pki_authorities")
