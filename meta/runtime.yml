@@ -40,6 +40,8 @@ action_groups:
     - removal_plan
     - rollout
     - rotation
+    - run_check
+    - run_plan
     - served_certificates
     - service_account_tokens_info
     - status

@@ -8,7 +8,8 @@
   import_playbook: stages/snapshot.yml
 
 - name: Save the CAs and keys
-  hosts: quorate_hosts
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -4,6 +4,7 @@
 # The watcher (playbook watch_etcd) runs it with -e heal_mode=patient. Then it ignores short outages and limits the number of replacements.
 - name: Check the inventory
   hosts: localhost:all
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -16,7 +17,8 @@
         __cluster_lock: false
 
 - name: Query every member of etcd for its status
-  hosts: quorate_etcd
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.etcd') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Query the member
@@ -26,6 +28,7 @@
 
 - name: Decide whether members are replaced
   hosts: localhost:all
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -35,8 +38,8 @@
         tasks_from: decide
 
 - name: Cancel the replacement of members that answer again
-  # The group exists only if a replacement was recorded and its member answers again.
-  hosts: heal_back
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'healing.ask_again') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -46,8 +49,9 @@
         tasks_from: cancel
 
 - name: Observe the hosts that take part
-  # The groups of this play and the next ones exist only if a member is replaced.
-  hosts: heal_hosts
+  # This play and the next ones have hosts only if a member is replaced.
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'healing.take_part') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Observe the host
@@ -55,9 +59,17 @@
         name: quorate.kubernetes.heal
         tasks_from: observe
 
+    - name: Decide what follows from the observations
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: decide
+      vars:
+        __cluster_part: survey
+
 - name: Find the masters that match the inventory
   # Only their API servers are restarted with the new member. On the others a restart would also apply unrelated changes.
-  hosts: masters:&heal_reached
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.masters') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Load the CAs
@@ -72,16 +84,9 @@
         name: quorate.kubernetes.masters
         tasks_from: plan
 
-    - name: Group the masters by whether they match
-      ansible.builtin.group_by:
-        key: heal_master_{{ 'other' if masters_plan.actions | reject('in', __heal_expected) | list else 'ready' }}
-      changed_when: false
-      vars:
-        # After an interrupted replacement only the API server differs, because it lacks the address of the new member.
-        __heal_expected: "{{ ['kube-apiserver'] if cluster_topology.etcd_replaced else [] }}"
-
 - name: Choose the spares
-  hosts: heal_hosts
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'healing.take_part') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -91,7 +96,8 @@
         tasks_from: choose_spares
 
 - name: Install programs and certificates on the spares
-  hosts: heal_joining
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'replacement.spares') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -110,9 +116,7 @@
     - name: Fetch and verify the programs
       ansible.builtin.import_role:
         name: quorate.kubernetes.artifacts
-        tasks_from: install
-      vars:
-        artifacts_state: fetched
+        tasks_from: fetch
 
     - name: Install the programs
       ansible.builtin.import_role:
@@ -130,7 +134,8 @@
         tasks_from: certificates
 
 - name: Record the replacements before the first change
-  hosts: heal_joining
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'replacement.spares') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -140,9 +145,9 @@
         tasks_from: record
 
 - name: Replace the dead members, one at a time
-  hosts: heal_joining
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'replacement.spares') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
-  order: sorted
   serial: 1
   any_errors_fatal: true
   tasks:
@@ -163,9 +168,9 @@
         tasks_from: snapshot_timer
 
 - name: Restart the API servers with the new members, one at a time
-  hosts: heal_masters
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'replacement.masters') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
-  order: sorted
   serial: 1
   any_errors_fatal: true
   tasks:
@@ -180,8 +185,14 @@
         name: quorate.kubernetes.masters
         tasks_from: restart_api_server
 
+- name: Check that the run has done its plan
+  import_playbook: stages/verify.yml
+  vars:
+    __verify_needs_plan: false
+
 - name: Report the replacements
-  hosts: heal_joining
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'replacement.spares') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Report what to change in the inventory

@@ -3,6 +3,7 @@
 # -e pki_user_namespace=shop -e pki_user_role=edit also gives the user rights in a namespace.
 - name: Check the inventory
   hosts: localhost:all
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -16,7 +17,8 @@
   when: pki_user_namespace | default('') | length > 0
 
 - name: Write the kubeconfig
-  hosts: quorate_masters
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.masters') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:

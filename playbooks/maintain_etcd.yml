@@ -6,7 +6,10 @@
 
 - name: Remove a corrupt member
   # Only members that answer through the quorum.
-  hosts: "{{ (groups.get('etcd_with_quorum') or []) | reject('equalto', etcd_corrupt_member) if etcd_corrupt_member | default('') else [] }}"
+  hosts: >-
+    {{ lookup('quorate.kubernetes.plan', 'survey.with_quorum') | reject('equalto', etcd_corrupt_member) | list
+       if etcd_corrupt_member | default('') else [] }}
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -19,6 +22,7 @@
 
 - name: Back up the data of the corrupt member
   hosts: "{{ etcd_corrupt_member | default('') or [] }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -28,7 +32,8 @@
         tasks_from: back_up_data
 
 - name: Maintain etcd
-  hosts: etcd_with_quorum:quorate_etcd
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -3,6 +3,7 @@
 # Run it again after hosts were added or removed, and to renew the client certificate.
 - name: Check the inventory
   hosts: localhost:all
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -14,6 +15,7 @@
 - name: Write the files of monitoring
   hosts: localhost
   connection: local
+  strategy: ansible.builtin.linear
   gather_facts: false
   become: false
   vars:

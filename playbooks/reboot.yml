@@ -11,7 +11,8 @@
   import_playbook: stages/cluster_state.yml
 
 - name: Find the hosts that have to reboot
-  hosts: quorate_hosts
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -20,23 +21,21 @@
         name: quorate.kubernetes.reboot
         tasks_from: plan
 
-- name: Find nodes that an interrupted run left cordoned
-  hosts: quorate_nodes
-  gather_facts: false
-  tasks:
-    - name: Find cordoned nodes
+    - name: Decide which hosts each play changes
       ansible.builtin.import_role:
-        name: quorate.kubernetes.workers
-        tasks_from: find_cordoned
+        name: quorate.kubernetes.cluster
+        tasks_from: decide
+      vars:
+        __cluster_part: changes
+        __cluster_compared: [reboot]
+        __plan_drains: true
 
 - name: Decide the order of the reboots
   import_playbook: stages/order.yml
-  vars:
-    __plan_drains: true
 
 - name: Report if no host has to reboot
-  # The group has the hosts that reboot.
-  hosts: "{{ [] if groups.get('rollout_reboot_hosts') else 'quorate_hosts' }}"
+  hosts: "{{ [] if lookup('quorate.kubernetes.plan', 'order.reboot_hosts.hosts') else lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Report it
@@ -54,8 +53,7 @@
 - name: Save a snapshot of etcd, if a member reboots
   import_playbook: stages/snapshot.yml
   vars:
-    # The group has the members that reboot.
-    __snapshot_needed: "{{ groups.get('etcd_restart', []) | length > 0 }}"
+    __snapshot_needed: "{{ lookup('quorate.kubernetes.plan', 'changes.interrupt_etcd') | length > 0 }}"
 
 # Before other nodes are drained, because the evicted pods need a node.
 - name: Uncordon nodes that an interrupted run left cordoned
@@ -64,7 +62,9 @@
     __workers_reboots: true
 
 - name: Finish hosts that have rebooted in an interrupted run
-  hosts: reboot_unfinished:!nodes_failed
+  # Without those that could not be uncordoned.
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'changes.resume_reboot') | reject('in', groups.get('nodes_failed', [])) | list }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -74,7 +74,8 @@
         tasks_from: resume
 
 - name: Record which hosts have to reboot
-  hosts: rollout_reboot_hosts
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'order.reboot_hosts.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -84,10 +85,10 @@
         tasks_from: record
 
 - name: Reboot masters and hosts of etcd one at a time, then workers in batches
-  hosts: rollout_reboot_hosts
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'order.reboot_hosts.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
-  # The order has the batches. A syntax check has no variables of hosts.
-  serial: "{{ (hostvars | default({}))[groups.rollout_reboot_hosts[0]].rollout_reboot_batches if groups.get('rollout_reboot_hosts') else 1 }}"
+  serial: "{{ lookup('quorate.kubernetes.plan', 'order.reboot_hosts.batches') }}"
   vars:
     __workers_reboots: true
   pre_tasks:
@@ -155,6 +156,11 @@
 
 - name: Report how long each component was down
   import_playbook: stages/summary.yml
+
+- name: Check that the run has done its plan
+  import_playbook: stages/verify.yml
+  vars:
+    __observe_reboot: true
 
 - name: Run the hook after_run
   import_playbook: stages/hook.yml

@@ -5,6 +5,7 @@
 # A host may be dead, or already removed from the inventory. --check prints what would be done.
 - name: Find the hosts that leave
   hosts: all
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -19,7 +20,8 @@
     __cluster_expelled: "{{ remove_hosts | default([]) if remove_compromised | default(false) | bool else [] }}"
 
 - name: Find out which of the leaving hosts are reachable
-  hosts: leaving
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.leaving') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Ping the host
@@ -28,7 +30,8 @@
         tasks_from: ping
 
 - name: Check that a master stays
-  hosts: quorate_hosts
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -39,8 +42,16 @@
       # The result applies to all hosts.
       run_once: true
 
+    - name: Decide which of the leaving hosts are reset
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: decide
+      vars:
+        __cluster_part: removal
+
 - name: Read the members of etcd
-  hosts: etcd_with_quorum:quorate_etcd
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -52,7 +63,8 @@
       run_once: true
 
 - name: Read the nodes
-  hosts: quorate_masters
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.masters') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -64,7 +76,8 @@
       run_once: true
 
 - name: Check that the cluster can do without the hosts
-  hosts: quorate_hosts
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -77,7 +90,8 @@
 
 # First, because the steps below take time and can fail.
 - name: Refuse compromised hosts
-  hosts: quorate_masters
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.masters') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -104,7 +118,8 @@
       run_once: true
 
 - name: Refuse compromised hosts in etcd
-  hosts: etcd_with_quorum:quorate_etcd
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -126,7 +141,8 @@
   import_playbook: stages/prepare.yml
 
 - name: Drain the nodes that leave
-  hosts: quorate_masters
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.masters') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -150,7 +166,8 @@
   import_playbook: stages/nodes.yml
 
 - name: Remove members from etcd
-  hosts: etcd_with_quorum:quorate_etcd
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -162,7 +179,8 @@
       run_once: true
 
 - name: Clean up hosts of which only the member of etcd leaves
-  hosts: leaving_etcd
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.leaving_etcd') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -172,7 +190,8 @@
         tasks_from: clear_etcd
 
 - name: Reset the hosts that leave
-  hosts: leaving_alive
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'removal.reset') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -182,7 +201,8 @@
         tasks_from: reset_host
 
 - name: Delete the nodes that have left
-  hosts: quorate_masters
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.masters') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -195,3 +215,34 @@
 
 - name: Finish the cluster
   import_playbook: stages/finish.yml
+
+- name: Check that the members have left etcd
+  # In check mode they are still there.
+  hosts: "{{ [] if ansible_check_mode else lookup('quorate.kubernetes.plan', 'survey.etcd') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Query etcd
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.remove
+        tasks_from: verify_members
+      # Any member can list all members.
+      run_once: true
+
+- name: Check that the nodes have left the API
+  # In check mode they are still there.
+  hosts: "{{ [] if ansible_check_mode else lookup('quorate.kubernetes.plan', 'cluster.masters') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Query the API
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.remove
+        tasks_from: verify_nodes
+      # Any master can list all nodes.
+      run_once: true
+
+- name: Check that the run has done its plan
+  import_playbook: stages/verify.yml

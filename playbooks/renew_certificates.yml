@@ -5,7 +5,8 @@
   import_playbook: stages/observe.yml
 
 - name: Renew certificates
-  hosts: quorate_hosts
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   vars:
     # A timer runs this playbook, perhaps before a change of the inventory was rolled out. The playbook site applies such changes.

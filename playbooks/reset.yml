@@ -5,7 +5,8 @@
 
 - name: Ask for confirmation, and check that the rest of the cluster survives
   # Spares too, because one may be a member of etcd, or may hold the data of a former member.
-  hosts: masters:workers:etcd:etcd_spares
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.inventory') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -15,7 +16,8 @@
         tasks_from: preflight
 
 - name: Remove members from etcd, one at a time
-  hosts: quorate_etcd
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.etcd') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   serial: 1
   any_errors_fatal: true
@@ -26,7 +28,8 @@
         tasks_from: leave_etcd
 
 - name: Reset the hosts
-  hosts: masters:workers:etcd:etcd_spares
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.inventory') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Reset the host
@@ -35,7 +38,8 @@
         tasks_from: reset_host
 
 - name: Delete the nodes from the cluster that stays
-  hosts: masters:workers
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.nodes') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Delete the node
@@ -44,7 +48,8 @@
         tasks_from: forget_node
 
 - name: Back up the CAs on the control node
-  hosts: masters:workers:etcd:etcd_spares
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.inventory') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Back up the CAs

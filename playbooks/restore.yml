@@ -7,7 +7,8 @@
   import_playbook: stages/observe.yml
 
 - name: Query the status of etcd
-  hosts: quorate_etcd
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.etcd') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Check whether etcd has quorum
@@ -16,7 +17,8 @@
         tasks_from: etcd_status
 
 - name: Ask for confirmation, and check that the restore is possible
-  hosts: quorate_hosts
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -36,7 +38,8 @@
   import_playbook: stages/prepare.yml
 
 - name: Copy the snapshot to the members
-  hosts: quorate_etcd
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.etcd') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -46,7 +49,8 @@
         tasks_from: copy_snapshot
 
 - name: Stop the control planes
-  hosts: masters
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.masters') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -57,7 +61,8 @@
 
 - name: Stop all members of etcd
   # Also on hosts that the inventory no longer has as members.
-  hosts: quorate_hosts
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -67,7 +72,8 @@
         tasks_from: stop_etcd
 
 - name: Restore etcd on all members
-  hosts: quorate_etcd
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.etcd') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -102,7 +108,8 @@
   when: not ansible_check_mode  # it needs the restored state
 
 - name: Restart programs that cached the former state
-  hosts: quorate_nodes
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.nodes') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Restart kubelet and flannel
@@ -116,4 +123,8 @@
 
 - name: Finish the cluster
   import_playbook: stages/finish.yml
+  when: not ansible_check_mode  # it needs the restored state
+
+- name: Check that the run has done its plan
+  import_playbook: stages/verify.yml
   when: not ansible_check_mode  # it needs the restored state

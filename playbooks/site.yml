@@ -25,6 +25,8 @@
 
 - name: Finish the cluster
   import_playbook: stages/finish.yml
+- name: Check that the run has done its plan
+  import_playbook: stages/verify.yml
 - name: Run the hook after_run
   import_playbook: stages/hook.yml
   vars: {__cluster_hook: after_run}

@@ -3,6 +3,7 @@
 # It changes nothing. The exit code is 2 if something is broken. -e status_wait=300 waits for up to 300 seconds until nothing is.
 - name: Check the inventory
   hosts: localhost:all
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -15,7 +16,8 @@
         __cluster_lock: false
 
 - name: Observe the cluster
-  hosts: quorate_hosts
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Observe all hosts, the API and etcd
@@ -23,19 +25,17 @@
         name: quorate.kubernetes.status
         tasks_from: observe
 
-- name: Wait until nothing is broken
-  # The group exists only if something is broken and status_wait is set.
-  hosts: "{{ 'quorate_hosts' if groups.get('status_waiting') else [] }}"
-  gather_facts: false
-  tasks:
     - name: Look again until nothing is broken
       ansible.builtin.include_role:
         name: quorate.kubernetes.status
         tasks_from: wait
+      # Only if something is broken and status_wait is set.
+      when: status_found.again
 
 - name: Decide the exit code
   # localhost comes first, so the recap does not name a healthy host as failed. With --limit, it is the first host of the run.
   hosts: localhost:all
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Fail if something is broken

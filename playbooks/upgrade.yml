@@ -23,7 +23,7 @@
   vars: {__plan_drains: true}
 - name: Save a snapshot of etcd, if anything is restarted
   import_playbook: stages/snapshot.yml
-  vars: {__snapshot_needed: "{{ groups.get('rollout', []) | length > 0 }}"}  # the hosts that the plan restarts
+  vars: {__snapshot_needed: "{{ lookup('quorate.kubernetes.plan', 'order.steps') | length > 0 }}"}
 
 - name: Change etcd
   import_playbook: stages/etcd.yml
@@ -36,6 +36,8 @@
   import_playbook: stages/finish.yml
 - name: Report what was restarted
   import_playbook: stages/summary.yml
+- name: Check that the run has done its plan
+  import_playbook: stages/verify.yml
 - name: Run the hook after_upgrade
   import_playbook: stages/hook.yml
   vars: {__cluster_hook: after_upgrade}

@@ -4,6 +4,7 @@
 # -e heal_watcher=false removes the timer.
 - name: Check the inventory
   hosts: localhost:all
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -15,6 +16,7 @@
 - name: Watch etcd from the control node
   hosts: localhost
   connection: local
+  strategy: ansible.builtin.linear
   gather_facts: false
   vars:
     ansible_python_interpreter: "{{ ansible_playbook_python }}"

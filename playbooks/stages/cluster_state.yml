@@ -1,7 +1,7 @@
 ---
-# The group host_other_version has the hosts that run a component in another version than the inventory wants.
 - name: Read the cluster from the API, if versions change
-  hosts: host_other_version
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.other_version') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -14,7 +14,8 @@
 
 - name: Read the members of etcd, if versions change
   # Prefer a member that answers through the quorum.
-  hosts: "{{ 'etcd_with_quorum:quorate_etcd' if groups.get('host_other_version') else [] }}"
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') if lookup('quorate.kubernetes.plan', 'survey.other_version') else [] }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -1,6 +1,7 @@
 ---
 - name: Start control planes that do not run
-  hosts: control_plane_start
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'changes.start_control_plane') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -12,7 +13,8 @@
 # If the load balancers listed only masters that are about to restart, the API would go down.
 - name: Add new masters to the load balancers
   # Only if masters start while others restart.
-  hosts: "{{ 'quorate_nodes' if groups.get('control_plane_start') and groups.get('rollout_restart_api_servers') else [] }}"
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'order.add_masters') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -22,7 +24,8 @@
         tasks_from: servers
 
 - name: Restart API servers, one at a time
-  hosts: rollout_restart_api_servers
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'order.restart_api_servers.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   serial: 1
   any_errors_fatal: true
@@ -40,7 +43,8 @@
             tasks_from: report_failure
 
 - name: Restart controllers that do not lead, one master at a time
-  hosts: rollout_restart_controllers
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'order.restart_controllers.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   serial: 1
   any_errors_fatal: true
@@ -59,7 +63,8 @@
 
 # Their leadership moves once, to a controller that was restarted before.
 - name: Restart the leading controllers
-  hosts: rollout_restart_leading_controllers
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'order.restart_leading_controllers.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   serial: 1
   any_errors_fatal: true
@@ -77,7 +82,8 @@
             tasks_from: report_failure
 
 - name: Apply the access rules that the nodes need
-  hosts: quorate_masters
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.masters') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -1,6 +1,7 @@
 ---
 - name: Bootstrap etcd with all its members
-  hosts: etcd_bootstrap
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'changes.bootstrap_etcd') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -10,7 +11,8 @@
         tasks_from: bootstrap
 
 - name: Start members of etcd that do not run
-  hosts: etcd_start
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'changes.start_etcd') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -20,7 +22,8 @@
         tasks_from: start
 
 - name: Join members to etcd, one at a time
-  hosts: rollout_join_etcd
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'order.join_etcd.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   serial: 1
   any_errors_fatal: true
@@ -31,7 +34,8 @@
         tasks_from: join
 
 - name: Prepare etcd for an older minor version
-  hosts: rollout_restart_etcd
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'order.restart_etcd.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -43,7 +47,8 @@
       run_once: true
 
 - name: Restart members of etcd, one at a time
-  hosts: rollout_restart_etcd
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'order.restart_etcd.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   serial: 1
   any_errors_fatal: true
@@ -77,7 +82,8 @@
             tasks_from: report_failure
 
 - name: Store the network of flannel in etcd
-  hosts: etcd_flannel
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'changes.store_network') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -89,7 +95,8 @@
       run_once: true
 
 - name: Change the snapshot timers
-  hosts: etcd_snapshot_timer
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'changes.change_snapshot_timer') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -100,7 +107,8 @@
 
 - name: Change the optional components of hosts that only run etcd
   # On nodes, the stage nodes does it.
-  hosts: etcd_options
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'changes.change_options') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:

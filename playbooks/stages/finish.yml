@@ -1,6 +1,7 @@
 ---
 - name: Finish the nodes
-  hosts: quorate_nodes
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.nodes') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -19,7 +20,8 @@
       run_once: true
 
 - name: Finish the cluster
-  hosts: quorate_masters
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.masters') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -2,7 +2,10 @@
 # __cluster_hook is the name of a hook that runs once for the whole cluster.
 - name: Run the hook, if the inventory has it
   # A syntax check has no name of a hook.
-  hosts: "hook_{{ __cluster_hook | default('') }}"
+  hosts: >-
+    {{ lookup('quorate.kubernetes.plan', 'cluster.hosts')
+       if __cluster_hook | default('') in lookup('quorate.kubernetes.plan', 'cluster.hooks') else [] }}
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -1,6 +1,7 @@
 ---
 - name: Check the versions before nodes change
-  hosts: nodes_start:nodes_restart
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'changes.change_nodes') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -10,8 +11,9 @@
         tasks_from: preflight
 
 - name: Create the users of flannel in etcd, if the limit of the run leaves out all members
-  # Otherwise the stage etcd has created them. The group exists if flannel keeps its network in etcd.
-  hosts: "{{ [] if groups.get('etcd_flannel') else 'nodes_start:nodes_restart' }}"
+  # Otherwise the stage etcd has created them.
+  hosts: "{{ [] if lookup('quorate.kubernetes.plan', 'changes.store_network') else lookup('quorate.kubernetes.plan', 'changes.change_nodes') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -26,7 +28,8 @@
       run_once: true
 
 - name: Start nodes
-  hosts: nodes_start
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'changes.start_nodes') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Start the node
@@ -39,10 +42,10 @@
   import_playbook: uncordon.yml
 
 - name: Restart nodes, masters first and one at a time, then workers in batches
-  hosts: rollout_restart_nodes
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'order.restart_nodes.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
-  # The order has the batches. A syntax check has no variables of hosts.
-  serial: "{{ (hostvars | default({}))[groups.rollout_restart_nodes[0]].rollout_node_batches if groups.get('rollout_restart_nodes') else 1 }}"
+  serial: "{{ lookup('quorate.kubernetes.plan', 'order.restart_nodes.batches') }}"
   pre_tasks:
     - name: Stop if too many nodes have failed
       ansible.builtin.include_role:

@@ -2,6 +2,7 @@
 - name: Check the inventory
   # localhost, so that an inventory without hosts is an error too. all, so that the check also runs with a limit.
   hosts: localhost:all
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:

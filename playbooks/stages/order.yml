@@ -2,7 +2,8 @@
 # The leaders are restarted last. If etcd or the API does not respond, hosts are restarted in the order of their names.
 - name: Find the leader of etcd
   # If versions change, the stage cluster_state has already queried it.
-  hosts: "{{ [] if groups.get('host_other_version') else 'etcd_restart' }}"
+  hosts: "{{ [] if lookup('quorate.kubernetes.plan', 'survey.other_version') else lookup('quorate.kubernetes.plan', 'changes.interrupt_etcd') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Query etcd
@@ -15,7 +16,8 @@
 
 - name: Find the leaders of the controllers
   # If versions change, the stage cluster_state has already queried it.
-  hosts: "{{ [] if groups.get('host_other_version') else 'control_plane_restart' }}"
+  hosts: "{{ [] if lookup('quorate.kubernetes.plan', 'survey.other_version') else lookup('quorate.kubernetes.plan', 'changes.interrupt_control_plane') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Query the API
@@ -27,35 +29,24 @@
       run_once: true
 
 - name: Decide the order
-  hosts: etcd_join:etcd_restart:control_plane_restart:nodes_restart
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'changes.need_order') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
+    # The rules are in plugins/plugin_utils/_components/_rollout_plan.py.
     - name: Decide the order in which hosts are changed
-      # From the registered results etcd_plan, masters_plan, workers_plan and reboot_plan of each host.
-      # Each step has a host and a stage, such as restart_api_servers. The rules are in plugins/plugin_utils/_components/_rollout_plan.py.
-      quorate.kubernetes.rollout:
-        drain: "{{ __plan_drains | default(false) }}"
-      register: cluster_rollout
-
-    # The plays that change hosts work on these groups.
-    - name: Group the hosts for the next plays, in this order
-      quorate.kubernetes.group_host:
-        name: "{{ item.host }}"
-        # The group rollout exists only if something is restarted.
-        groups: ["rollout_{{ item.stage }}", rollout]
-        # Variables of the host, because Ansible drops the registered results of unreachable hosts.
-        variables:
-          rollout_steps: "{{ cluster_rollout.steps }}"
-          rollout_node_batches: "{{ cluster_rollout.node_batches }}"
-          rollout_reboot_batches: "{{ cluster_rollout.reboot_batches }}"
-      loop: "{{ cluster_rollout.steps }}"
-      loop_control:
-        label: "{{ item.stage }}: {{ item.host }}"
-      changed_when: false
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: decide
+      vars:
+        __cluster_part: order
+      # One order of all hosts.
+      run_once: true
 
 - name: Write the order into a file
-  hosts: "{{ 'quorate_masters' if upgrade_plan_file | default('') else [] }}"
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.masters') if upgrade_plan_file | default('') else [] }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:

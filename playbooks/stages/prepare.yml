@@ -1,6 +1,7 @@
 ---
 - name: Fetch what the hosts lack
-  hosts: quorate_hosts
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -15,15 +16,20 @@
     - name: Fetch and verify the programs
       ansible.builtin.import_role:
         name: quorate.kubernetes.artifacts
-        tasks_from: install
+        tasks_from: fetch
+
+    - name: Decide which hosts get programs
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: decide
       vars:
-        artifacts_state: fetched
+        __cluster_part: programs
 
 - name: Install missing programs
-  hosts: host_lacks_artifacts
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'programs.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
-  # In batches if the cluster is in use, because copying and unpacking hundreds of megabytes slows down pods.
-  serial: "{{ '20%' if groups.get('host_other_version') else '100%' }}"
+  serial: "{{ lookup('quorate.kubernetes.plan', 'programs.batches') }}"
   any_errors_fatal: true
   tasks:
     - name: Install the programs
@@ -32,7 +38,8 @@
         tasks_from: install
 
 - name: Prepare the operating system
-  hosts: host_lacks_command:host_runs_firewalld
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.prepare_system') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -42,7 +49,8 @@
         tasks_from: system
 
 - name: Install certificates
-  hosts: quorate_hosts
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -1,8 +1,8 @@
 ---
 # Tasks that change nodes run on a master, because a worker must not get a certificate that may change other nodes. See the filter reachable_master.
 - name: Find a reachable master, unless this run has observed one
-  # masters_reachable has the masters that were observed in this run.
-  hosts: "{{ [] if groups.get('masters_reachable') else groups.get('quorate_nodes') or 'masters:workers' }}"
+  hosts: "{{ [] if lookup('quorate.kubernetes.plan', 'survey.masters') else lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Connect to one master after the other
@@ -19,8 +19,9 @@
       run_once: true
 
     - name: Record the reachable master
-      ansible.builtin.add_host:
-        name: "{{ item }}"
-        groups: masters_reachable
-      loop: "{{ master_connection.results | rejectattr('failed') | map(attribute='item') }}"
-      changed_when: false
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: decide
+      vars:
+        __cluster_part: survey
+        __cluster_connected: "{{ master_connection.results | rejectattr('failed') | map(attribute='item') }}"

@@ -1,6 +1,8 @@
 ---
 - name: Report nodes that failed
-  hosts: nodes_failed
+  # The rescue sections of the plays before add hosts to this group.
+  hosts: "{{ groups.get('nodes_failed', []) }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:

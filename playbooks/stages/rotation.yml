@@ -14,7 +14,8 @@
   when: rotate_until | default('drop') != 'add'
 
 - name: Check that all programs use their new certificates
-  hosts: "{{ 'quorate_hosts' if rotate_until | default('drop') == 'drop' else [] }}"
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') if rotate_until | default('drop') == 'drop' else [] }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -24,7 +25,8 @@
         tasks_from: served_certificates
 
 - name: Find out which resources have encrypted values in etcd
-  hosts: "{{ 'etcd_with_quorum:quorate_etcd' if rotate_until | default('drop') == 'drop' else [] }}"
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') if rotate_until | default('drop') == 'drop' else [] }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -36,7 +38,8 @@
       run_once: true
 
 - name: Check what still needs the old CAs and keys, and encrypt with the new key
-  hosts: "{{ 'quorate_masters' if rotate_until | default('drop') == 'drop' else [] }}"
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.masters') if rotate_until | default('drop') == 'drop' else [] }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -62,7 +65,8 @@
       run_once: true
 
 - name: Check which keys still encrypt values in etcd
-  hosts: "{{ 'etcd_with_quorum:quorate_etcd' if rotate_until | default('drop') == 'drop' else [] }}"
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') if rotate_until | default('drop') == 'drop' else [] }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -80,7 +84,8 @@
   when: rotate_until | default('drop') == 'drop'
 
 - name: Remove the old CAs from extension API servers
-  hosts: "{{ 'quorate_masters' if rotate_until | default('drop') == 'drop' else [] }}"
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.masters') if rotate_until | default('drop') == 'drop' else [] }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -93,7 +98,8 @@
 
 - name: Finish the rotation
   # All hosts, because none may have missed a stage.
-  hosts: quorate_hosts
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -1,13 +1,5 @@
 ---
 # One stage of a rotation. It changes the CAs or keys on the control node, and then applies them to all hosts like the playbook site.
-- name: Start the stage
-  hosts: localhost
-  gather_facts: false
-  tasks:
-    # They name the hosts that the stage before has changed.
-    - name: Remove the groups of earlier plays
-      ansible.builtin.meta: refresh_inventory
-
 - name: Check the inventory and observe the hosts
   import_playbook: observe.yml
   vars:
@@ -21,7 +13,8 @@
   import_playbook: preflight.yml
 
 - name: Change the CAs and keys on the control node
-  hosts: quorate_hosts
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -47,3 +40,6 @@
 
 - name: Finish the cluster
   import_playbook: finish.yml
+
+- name: Check that the stage has done its plan
+  import_playbook: verify.yml

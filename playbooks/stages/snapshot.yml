@@ -1,6 +1,7 @@
 ---
 - name: Save a snapshot of etcd
-  hosts: "{{ 'etcd_with_quorum:quorate_etcd' if __snapshot_needed | default(true) else [] }}"
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') if __snapshot_needed | default(true) else [] }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:

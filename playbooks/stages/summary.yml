@@ -1,6 +1,7 @@
 ---
 - name: Report what was restarted
-  hosts: masters:workers
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.nodes') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Report the downtime of each component

@@ -1,6 +1,7 @@
 ---
 - name: Uncordon nodes that an interrupted run left cordoned
-  hosts: nodes_cordoned:!nodes_restart
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'changes.uncordon_nodes') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Uncordon the node, or record that it failed

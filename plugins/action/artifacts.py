@@ -33,7 +33,7 @@ class ActionModule(_host_action.HostAction):
             self._run(settings, task_vars, result)
         except ArtifactError as error:
             return {**result, "failed": True, "msg": str(error)}
-        return {**result, **_groups.add_to_groups(task_vars, [settings["group"] if result["plan"] else ""])}
+        return {**result, **_groups.add_to_groups(self, task_vars, [settings["group"] if result["plan"] else ""])}
 
     def _run(self, settings: dict[str, Any], task_vars: dict[str, Any], result: dict[str, Any]) -> None:
         observation = _observation.current(task_vars)

@@ -8,6 +8,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
+from ansible.module_utils.parsing.convert_bool import boolean
+
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
     _component_definitions,
@@ -19,10 +21,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 
 
 class ActionModule(_decision.DecisionAction):
-    """Return the action for each component, and add the host to groups for later plays."""
+    """Return the action for each component."""
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "action": {"type": "str"},
+        "also": {"type": "dict", "default": {}},
         "components": {"type": "list", "elements": "dict", "required": True},
         "group": {"type": "str"},
         "groups": {"type": "list", "elements": "str", "default": []},
@@ -43,6 +46,7 @@ class ActionModule(_decision.DecisionAction):
         return {
             "action": action,
             "actions": actions,
+            "also": {name: boolean(value) for name, value in arguments["also"].items()},
             "plan": [str(step) for steps in plans for step in steps],
-            **_groups.add_to_groups(task_vars, [group, *arguments["groups"]]),
+            **_groups.add_to_groups(self, task_vars, [group, *arguments["groups"]]),
         }

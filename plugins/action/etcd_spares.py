@@ -47,4 +47,5 @@ class ActionModule(_decision.DecisionAction):
     }
 
     def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        return {"pairs": pair(task_vars["cluster_topology"], task_vars["hostvars"], **arguments)}
+        topology = task_vars["cluster_topology"]
+        return {"pairs": pair(topology, task_vars["hostvars"], **arguments), "resumes": bool(topology["etcd_replaced"])}

@@ -8,11 +8,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _groups
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
 
 
 class ActionModule(_decision.DecisionAction):
-    """Return the groups and variables of the host, which Ansible then adds."""
+    """Add the host to the groups, and set its variables."""
 
     BYPASS_HOST_LOOP = True
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
@@ -22,4 +23,5 @@ class ActionModule(_decision.DecisionAction):
     }
 
     def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the interface
-        return {"groups": arguments["groups"], **_groups.add(arguments["name"], arguments["groups"], arguments["variables"])}
+        added = _ansible.add_to_groups(self, arguments["name"], groups=arguments["groups"], variables=arguments["variables"])
+        return {"groups": arguments["groups"], **added}

@@ -9,30 +9,28 @@ import time
 from collections.abc import Collection, Mapping
 from typing import Any
 
+from ansible.module_utils.parsing.convert_bool import boolean
+
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups, _host_action, _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide
 
 
 def groups(observation: Mapping[str, Any], *, versions: Mapping[str, str], kinds: Collection[str]) -> list[str]:
-    """Groups that a host joins because of its facts. Later plays then run only on the hosts that need them.
+    """Groups that a host joins because of its facts.
 
     Args:
         observation: the facts that the host returned.
         versions: the versions that the inventory asks for.
         kinds: roles of the host in the inventory. They are needed because a compromised worker could claim to be an etcd member.
     """
-    lacks = any(path is None for path in (observation.get("commands") or {}).values())
-    other = _upgrade.differs(_upgrade.running_versions(observation), versions)
-    quorum = "etcd" in kinds and bool((observation.get("etcd") or {}).get("quorum"))
-    reboot = observation.get("reboot") or {}
     found = {
-        "host_lacks_command": lacks,
-        "host_runs_firewalld": _fitness.FIREWALLD in (observation.get("unmanaged_services") or ()),
-        "host_other_version": other,
-        "etcd_with_quorum": quorum,
+        "host_lacks_command": _decide.lacks_command(observation),
+        "host_runs_firewalld": _decide.runs_firewalld(observation),
+        _groups.OTHER_VERSION: _decide.runs_other_version(observation, versions),
+        "etcd_with_quorum": "etcd" in kinds and _decide.has_quorum(observation),
         _groups.MASTERS: "master" in kinds,
-        _groups.REBOOT_INTERRUPTED: bool(reboot.get("planned") or reboot.get("rebooted")),
+        _groups.REBOOT_INTERRUPTED: _decide.has_reboot_record(observation),
     }
     return [name for name, joins in found.items() if joins]
 
@@ -47,6 +45,7 @@ class ActionModule(_host_action.HostAction):
         result: dict[str, Any] = super().run(tmp, task_vars)
         arguments = {**self._task.args}
         versions = arguments.pop("versions", None) or {}
+        join_groups = boolean(arguments.pop("join_groups", True))
         sent_at = time.time()
         result.update(self._execute_module("quorate.kubernetes.host_facts", module_args=arguments, task_vars=task_vars))
         received_at = time.time()
@@ -59,5 +58,6 @@ class ActionModule(_host_action.HostAction):
             observation["run"] = _observation.run_of(task_vars)
             observation["clock_skew"] = round(min(0.0, clock - sent_at) or max(0.0, clock - received_at), 3)
             result["warnings"] = [f"{task_vars['inventory_hostname']}: {warning}" for warning in _fitness.warnings(observation)]
-            result.update(_groups.add_to_groups(task_vars, groups(observation, versions=versions, kinds=kinds)))
+            if join_groups:
+                result.update(_groups.add_to_groups(self, task_vars, groups(observation, versions=versions, kinds=kinds)))
         return result

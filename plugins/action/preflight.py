@@ -10,14 +10,12 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _groups, _observation, _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
 
 SETTINGS = "/etc/kubernetes/cluster.json"
 FLANNEL_NETWORK = "/etc/kubernetes/flanneld/net-conf.json"
-OTHER_VERSION = "host_other_version"
-"""Group of the hosts that run a component in another version than the inventory wants."""
 
 
 def host_problems(
@@ -77,7 +75,7 @@ class ActionModule(_decision.DecisionAction):
         problems = host_problems(topology, hostvars, names=task_vars["ansible_play_hosts"], network=arguments["flannel_network"])
         errors = [f"{show_hosts(hosts)}: {problem}" for problem, hosts in problems.items()]
         warnings: list[str] = []
-        if task_vars["groups"].get(OTHER_VERSION):
+        if _run_plan.data(task_vars)["survey"]["other_version"] or task_vars["groups"].get(_groups.OTHER_VERSION):
             of_versions, warnings = version_findings(topology, hostvars, minor=arguments["minor"])
             errors += of_versions
         for line in warnings:

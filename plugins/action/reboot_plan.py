@@ -10,10 +10,10 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _problem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _processes
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _groups, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _groups, _observation, _run_plan
 
 RESTARTED = {"etcd": "etcd_restart", "master": "control_plane_restart", "node": "nodes_restart"}
-"""The group that a host of each kind joins, as if its components had to restart. Later plays find the leaders and decide the order from these groups."""
+"""The group that a host of each kind joins, as if its components had to restart."""
 
 UNFINISHED = "reboot_unfinished"
 """Group of the hosts that have rebooted in an interrupted run, and only lack the steps after the reboot."""
@@ -24,6 +24,7 @@ class ActionModule(_decision.DecisionAction):
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "all": {"type": "bool", "default": False},
+        "join_groups": {"type": "bool", "default": True},
         "upgrade": {"type": "bool", "default": False},
     }
 
@@ -33,10 +34,11 @@ class ActionModule(_decision.DecisionAction):
             raise _decision.Refused(
                 "It is unknown whether this host has to reboot, because it was not observed. Run host_facts with reboot: true first."
             )
+        interrupted = _run_plan.data(task_vars)["survey"]["reboot_interrupted"] or task_vars["groups"].get(_groups.REBOOT_INTERRUPTED)
         further = {
             "packages will be upgraded": arguments["upgrade"],
             "an interrupted run has left it": state["planned"],
-            "reboot_all is set": arguments["all"] and not task_vars["groups"].get(_groups.REBOOT_INTERRUPTED),
+            "reboot_all is set": arguments["all"] and not interrupted,
         }
         # The run prints them. A compromised host could add lines to the printed order.
         reasons = [*map(_problem.one_line, state["reasons"]), *(reason for reason, holds in further.items() if holds)]
@@ -49,4 +51,4 @@ class ActionModule(_decision.DecisionAction):
             groups = [RESTARTED.get(kind, "") for kind in task_vars["cluster_topology"]["hosts"][host]["kinds"]]
         else:
             groups = [UNFINISHED] if state["rebooted"] else []
-        return {"reasons": reasons, **_groups.add_to_groups(task_vars, groups)}
+        return {"reasons": reasons, **_groups.add_to_groups(self, task_vars, groups if arguments["join_groups"] else [])}

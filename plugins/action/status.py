@@ -34,6 +34,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "certificate_days": {"type": "int", "default": 365},
     "coredns": {"type": "bool", "default": True},
     "directory": {"type": "path"},
+    "join_groups": {"type": "bool", "default": True},
     "pki_directory": {"type": "path", "required": True},
     "renew_before_days": {"type": "int", "default": _pki_model.RENEW_BEFORE_DAYS},
     "wait": {"type": "float", "default": 0},
@@ -42,7 +43,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
 COLOURS = {BROKEN: constants.COLOR_ERROR, WARNING: constants.COLOR_WARN, HEALTHY: constants.COLOR_OK}
 
 WAITING = "status_waiting"
-"""Group that the host of this task joins if the run waits. The play that looks again runs only if the group exists."""
+"""Group that the host of this task joins if the run waits."""
 
 SHORTEST_PAUSE = 5.0
 MOST_LOOKS = 20
@@ -69,7 +70,7 @@ class ActionModule(ActionBase):
         result["again"] = report["state"] == BROKEN and left > 0
         if result["again"]:
             self._pause(report, min(left, max(SHORTEST_PAUSE, arguments["wait"] / MOST_LOOKS)), waited=now - result["begun"])
-            return {**result, **_groups.add_to_groups(task_vars, [WAITING])}
+            return {**result, **_groups.add_to_groups(self, task_vars, [WAITING] if arguments["join_groups"] else [])}
         for state, line in _report.lines(report):
             self._display.display(line, color=COLOURS.get(state))
         problem = _write(report, arguments["directory"] or "", sources=task_vars.get("ansible_inventory_sources") or [])

@@ -16,7 +16,6 @@ import yaml
 from ansible import constants
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
-from ansible.release import __version__ as ansible_version
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _expulsion, _record
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, merge, render
@@ -45,11 +44,6 @@ IN_THIS_RUN = "now"
 
 # Facts that are collected later. A variable that needs one cannot be computed yet, which is no error.
 LATER_FACTS = ("cluster_topology", "host_observation")
-
-UNSUPPORTED = (
-    f"Nothing was changed. With ansible-core {ansible_version} the playbooks would skip their changes and report success. "
-    "Install an earlier version: pip install 'ansible-core<2.21'"
-)
 
 SECOND_PLAYBOOK = (
     "Another playbook of the collection has run in this call of ansible-playbook. This one would use its outdated facts. Nothing was changed. Call "
@@ -262,8 +256,6 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         task_vars = task_vars or {}
         result: dict[str, Any] = super().run(tmp, task_vars)
-        if tuple(map(int, ansible_version.split(".")[:2])) >= (2, 21):
-            return {**result, "failed": True, "msg": UNSUPPORTED}
         arguments = _arguments.validated(self, ARGUMENT_SPEC)
         known = declared(specifications(ROLES))
         groups = {name: list(hosts) for name, hosts in task_vars["groups"].items()}

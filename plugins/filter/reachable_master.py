@@ -22,8 +22,9 @@ options:
     required: true
   groups:
     description:
-      - All groups of the run. M(quorate.kubernetes.host_facts) adds reachable masters to the group C(masters_reachable).
-    type: dict
+      - The reachable masters.
+      - Or all groups of the run. M(quorate.kubernetes.host_facts) adds reachable masters to the group C(masters_reachable).
+    type: raw
     required: true
 """
 
@@ -44,9 +45,9 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups
 
 
-def reachable_master(_input: Mapping[str, Any], groups: Mapping[str, Sequence[str]]) -> str:
+def reachable_master(_input: Mapping[str, Any], groups: Mapping[str, Sequence[str]] | Sequence[str]) -> str:
     masters = [str(name) for name in _input["masters"]]
-    reachable = groups.get(_groups.MASTERS) or ()
+    reachable = groups.get(_groups.MASTERS) or () if isinstance(groups, Mapping) else groups
     return next((name for name in masters if name in reachable), masters[0])
 
 

@@ -12,8 +12,7 @@ version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
   - Compares components with the fact C(host_observation), which M(quorate.kubernetes.host_facts) returns. The host is not contacted.
-  - Adds the host to groups, so that later plays run only on the hosts that need them.
-  - The task needs C(changed_when=false), because Ansible counts a new group as a change.
+  - With O(group) or O(groups), it adds the host to groups. The task then needs C(changed_when=false), because Ansible counts a new group as a change.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
   - quorate.kubernetes._attributes.action
@@ -22,6 +21,11 @@ options:
     description:
       - Overrides the action of the host, such as C(join) for a new member of etcd. By default it follows from the components.
     type: str
+  also:
+    description:
+      - Further findings about the host, each true or false. They are returned as RV(also), for M(quorate.kubernetes.run_plan).
+    type: dict
+    default: {}
   components:
     description:
       - The components, as O(quorate.kubernetes.components#module:components) describes them.
@@ -67,6 +71,11 @@ actions:
   returned: always
   type: dict
   sample: {kube-apiserver: restart, kube-scheduler: start}
+also:
+  description: The findings of O(also).
+  returned: always
+  type: dict
+  sample: {snapshot_timer: true}
 plan:
   description: The steps in words. Do not parse them.
   returned: always

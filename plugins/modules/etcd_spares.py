@@ -45,6 +45,10 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+resumes:
+  description: Whether an earlier run has recorded a replacement that the inventory does not have yet.
+  returned: success
+  type: bool
 pairs:
   description: The spare for each dead member.
   returned: success

@@ -7,13 +7,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: group_host
-short_description: Add a host to groups until the inventory is refreshed
+short_description: Add a host to groups
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
   - Adds a host to groups, so that later plays run on it. Hosts of a group are in the order in which they were added.
-  - Unlike with M(ansible.builtin.add_host), C(meta=refresh_inventory) removes the host from these groups. So the stages of a rotation can use the
-    same plays, each with its own order.
+  - Up to ansible-core 2.20, C(meta=refresh_inventory) removes the host from these groups. With later versions it stays in them.
+  - Prefer M(ansible.builtin.add_host). The playbooks of the collection do not use this module.
   - The task needs C(changed_when=false), because Ansible counts a new group as a change.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module

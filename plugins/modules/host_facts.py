@@ -54,6 +54,11 @@ options:
     type: list
     elements: path
     default: []
+  join_groups:
+    description:
+      - Whether the host joins groups. The playbooks of the collection turn it off, because they take their hosts from the plan of the run.
+    type: bool
+    default: true
   node:
     description:
       - How the host reads its own Node object. It uses the client certificate of its kubelet.
@@ -249,6 +254,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "etcd_snapshot_directory": {"type": "path"},
     "reboot": {"type": "bool", "default": False},
     # For the action plugin.
+    "join_groups": {"type": "bool", "default": True},
     "versions": {"type": "dict", "default": {}},
 }
 

@@ -28,6 +28,11 @@ options:
       - If an interrupted run has not finished all hosts, this has no effect. So the same command continues that run, and no host reboots twice.
     type: bool
     default: false
+  join_groups:
+    description:
+      - Whether the host joins groups. The playbooks of the collection turn it off, because they take their hosts from the plan of the run.
+    type: bool
+    default: true
   upgrade:
     description:
       - Whether packages of the host will be upgraded. Then it reboots, because running programs use the old libraries until then.

@@ -18,6 +18,7 @@ description:
   - Needs the facts C(cluster_topology) and C(host_observation).
   - Hosts that are down come first, and leaders last. Hosts without a restart are not part of the order, except members that join etcd.
   - Masters and hosts of etcd reboot one at a time, then the workers in batches.
+  - The playbooks of the collection get the same order from M(quorate.kubernetes.run_plan).
   - The module prints the order. Add the hosts to groups in this order for the plays that follow.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module

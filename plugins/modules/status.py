@@ -48,6 +48,11 @@ options:
     description:
       - Directory on the control node for C(status.json) and C(status.html). Without it no files are written.
     type: path
+  join_groups:
+    description:
+      - Whether the host joins the group of O(wait). The playbooks of the collection turn it off, because they take their hosts from the plan of the run.
+    type: bool
+    default: true
   pki_directory:
     description:
       - Directory of the authorities on the control node.

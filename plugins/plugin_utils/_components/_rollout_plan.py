@@ -12,7 +12,7 @@ from typing import Any, Optional
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state
 
-# Stages in their order. One play changes the hosts of each stage. They are in the group rollout_STAGE, such as rollout_restart_etcd.
+# Stages in their order. One play changes the hosts of each stage.
 JOIN_ETCD = "join_etcd"
 RESTART_ETCD = "restart_etcd"
 RESTART_API_SERVERS = "restart_api_servers"
@@ -76,12 +76,17 @@ class HostPlan:
     """Planned actions on a host.
 
     Attributes:
-        etcd: C(join), or a result of C(_plan.host_action).
+        etcd: C(bootstrap), C(join), or a result of C(_plan.host_action).
         control_plane: action for each component of the control plane.
         node: action for each component of the node.
         reboot: why the host has to reboot; empty if it does not have to.
         drain: whether its settings ask to drain the node before a restart or reboot.
         replaces_runtime: whether the node removes a container runtime that it no longer uses.
+        options: action for each optional component of a host that only runs etcd.
+        snapshot_timer: whether the timer for snapshots of etcd changes.
+        cordoned: whether a run has cordoned the node.
+        boot: ID of the boot that a planned reboot ends.
+        rebooted: whether the host has rebooted in a run that has not finished it.
     """
 
     etcd: str = _plan.UNCHANGED
@@ -90,6 +95,19 @@ class HostPlan:
     reboot: str = ""
     drain: bool = False
     replaces_runtime: bool = False
+    options: Mapping[str, str] = dataclasses.field(default_factory=dict)
+    snapshot_timer: bool = False
+    cordoned: bool = False
+    boot: str = ""
+    rebooted: bool = False
+
+    @property
+    def interrupts_control_plane(self) -> bool:
+        return bool(self.reboot) or _restarts(self.control_plane)
+
+    @property
+    def interrupts_node(self) -> bool:
+        return bool(self.reboot) or _restarts(self.node)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -8,4 +8,4 @@
     wait_ready: "{{ __addons_nodes | map(attribute='name') }}"
     wait_timeout: "{{ addons_ready_timeout }}"
   # The certificate of this task may change every node, so no worker gets it.
-  delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(groups) }}"
+  delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(lookup('quorate.kubernetes.plan', 'survey.masters')) }}"

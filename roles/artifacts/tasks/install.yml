@@ -15,7 +15,7 @@
     digests: "{{ __artifacts_digests }}"
     accept_unpinned: "{{ artifacts_accept_unpinned }}"
     state: "{{ artifacts_state }}"
-    group: "{{ 'host_lacks_artifacts' if artifacts_state == 'fetched' else '' }}"
+    group: "{{ __artifacts_group | default('host_lacks_artifacts') if artifacts_state == 'fetched' else '' }}"
   register: __artifacts_result
   # Joining a group is no change.
   changed_when: artifacts_state == 'present' and __artifacts_result is changed

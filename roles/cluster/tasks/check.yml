@@ -21,13 +21,14 @@
   # Sets it for all hosts of the play.
   run_once: true
 
-# Plays use these groups instead of those of the inventory, which may differ: a spare may have replaced a member of etcd, and hosts may leave.
-- name: Group the hosts by their kind
-  ansible.builtin.add_host:
-    name: "{{ item }}"
-    groups: >-
-      {{ ['quorate_hosts'] + (['quorate_etcd'] if item in cluster_topology.etcd else []) +
-      (['quorate_masters'] if item in cluster_topology.masters else []) + (['quorate_nodes'] if item in cluster_topology.nodes else []) +
-      cluster_topology.hooks | map('regex_replace', '^', 'hook_') | list }}
-  loop: "{{ cluster_topology.in_use }}"
-  changed_when: false
+- name: Begin the plan of the run with the hosts of each kind
+  quorate.kubernetes.run_plan:
+    part: cluster
+  # One plan for all hosts.
+  run_once: true
+  register: __cluster_decided
+  # So that it refuses a run whose tags leave out the other tasks.
+  tags: [always]
+
+- name: Keep the plan for later plays
+  ansible.builtin.import_tasks: keep_plan.yml

@@ -16,11 +16,9 @@
     - name: Find missing programs
       ansible.builtin.include_role:
         name: quorate.kubernetes.artifacts
-        tasks_from: install
+        tasks_from: fetch
         apply:
           check_mode: true
-      vars:
-        artifacts_state: fetched
 
     - name: Stop the run
       ansible.builtin.fail:

@@ -1,20 +1,7 @@
 ---
-# For hosts that only run etcd. On nodes, the role workers does it.
-- name: Load the variables of node_exporter
-  ansible.builtin.import_role:
-    name: quorate.kubernetes.node
-    tasks_from: definition
-
-- name: Load the variables of the metrics proxy
-  ansible.builtin.import_role:
-    name: quorate.kubernetes.monitoring
-    tasks_from: definition
-
-- name: Load the variables of the log shipper
-  ansible.builtin.import_role:
-    name: quorate.kubernetes.log_shipper
-    tasks_from: definition
+- name: Load the definitions of the optional components
+  ansible.builtin.import_tasks: load_options.yml
 
 - name: Apply the optional components of the host
   quorate.kubernetes.components:
-    components: "{{ node_standalone_components + monitoring_components + log_shipper_components }}"
+    components: "{{ __etcd_optional_components }}"

@@ -16,17 +16,12 @@
     __cluster_replaced: "{{ heal_spares.pairs }}"
     __cluster_run: "{{ cluster_topology.run }}"
 
-- name: Group the spares that join
-  ansible.builtin.add_host:
-    name: "{{ item }}"
-    groups: heal_joining
-  loop: "{{ __heal_joining }}"
-  changed_when: false
-
-- name: Group the masters whose API servers get the new members
-  ansible.builtin.add_host:
-    name: "{{ item }}"
-    groups: heal_masters
-  # None if a master is unreachable, because the other API servers are needed then.
-  loop: "{{ [] if __heal_unreachable_masters else groups.heal_master_ready | default([]) }}"
-  changed_when: false
+- name: Decide which spares join, and which API servers get their addresses
+  ansible.builtin.import_role:
+    name: quorate.kubernetes.cluster
+    tasks_from: decide
+  vars:
+    __cluster_part: replacement
+    __cluster_healing:
+      voters: "{{ __heal_decided.voters }}"
+      resumes: "{{ heal_spares.resumes }}"

@@ -30,18 +30,12 @@
   run_once: true
   when: heal_mode != 'look'
 
-- name: Group the hosts that take part
-  ansible.builtin.add_host:
-    name: "{{ item }}"
-    groups: heal_hosts
-  loop: "{{ __heal_hosts | reject('in', __heal_decided.unreachable_members) | list }}"
-  changed_when: false
-  when: __heal_decided.decision.action == 'heal' and heal_mode != 'look'
-
-- name: Group the members that are asked again
-  ansible.builtin.add_host:
-    name: "{{ item }}"
-    groups: heal_back
-  loop: "{{ cluster_topology.etcd | reject('in', __heal_decided.unreachable_members) | list }}"
-  changed_when: false
-  when: __heal_decided.decision.action == 'cancel' and heal_mode != 'look'
+- name: Decide which hosts take part
+  ansible.builtin.import_role:
+    name: quorate.kubernetes.cluster
+    tasks_from: decide
+  vars:
+    __cluster_part: healing
+    __cluster_healing:
+      action: "{{ 'look' if heal_mode == 'look' else __heal_decided.decision.action }}"
+      unreachable: "{{ __heal_decided.unreachable_members }}"

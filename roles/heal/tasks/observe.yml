@@ -12,11 +12,6 @@
       - /etc/etcd/bootstrap.env
       - /etc/firewalld/zones/trusted.xml
       - /sys/fs/selinux/enforce
+    join_groups: false
   # Continue without unreachable spares and masters.
   ignore_unreachable: true
-  register: __heal_observed
-
-- name: Group the hosts that are reachable
-  ansible.builtin.group_by:
-    key: heal_{{ 'lost' if __heal_observed.unreachable | default(false) else 'reached' }}
-  changed_when: false

@@ -8,13 +8,6 @@ __heal_views: >-
 # A spare with this folder was a member before.
 __heal_data: "{{ etcd_data_directory | default('/var/lib/etcd') }}/member"
 
-# Spares that replace a member and have no vote yet.
-__heal_joining: >-
-  {{ cluster_topology.etcd_replaced.values() | select('in', cluster_topology.etcd) | reject('in', __heal_decided.voters) | list }}
-
-# All masters, members and spares.
-__heal_hosts: "{{ (cluster_topology.masters + cluster_topology.etcd + cluster_topology.etcd_spares) | unique }}"
-
 __heal_places: >-
   {{ cluster_topology.etcd_replaced | dict2items | map('quorate.kubernetes.formatted', '{value} has taken the place of {key}') | join(', ') }}
 __heal_report: "{{ [__heal_done] + __heal_begun.advice + [__heal_then] }}"
@@ -31,8 +24,8 @@ __heal_not_restarted: >-
   'Run site: the API servers of ' ~ __heal_other_masters | join(', ') ~ ' were not restarted with the new member, because these hosts also differ from
   the inventory in other ways.'
   if __heal_other_masters else '' }}
-__heal_unreachable_masters: "{{ cluster_topology.masters | reject('in', groups.heal_reached | default([])) }}"  # grouped by whether they answered
-__heal_other_masters: "{{ cluster_topology.masters | reject('in', groups.heal_master_ready | default([])) }}"  # grouped by what their plan says
+__heal_unreachable_masters: "{{ lookup('quorate.kubernetes.plan', 'replacement.unreachable_masters') }}"
+__heal_other_masters: "{{ lookup('quorate.kubernetes.plan', 'replacement.differing_masters') }}"
 
 # The command of the watcher, with this inventory.
 __heal_command: >-

@@ -3,7 +3,4 @@
 - name: Compare the control plane with its definition
   quorate.kubernetes.component_plan:
     components: "{{ __masters_components }}"
-    # The master joins the group control_plane_start or control_plane_restart, if it has to change.
-    group: control_plane
-  changed_when: false
   register: masters_plan

@@ -36,8 +36,7 @@ __node_red_hat_names:
 
 __node_missing_commands: "{{ ansible_facts.host_observation.commands | dict2items | rejectattr('value') | map(attribute='key') }}"
 
-# host_facts adds hosts to this group.
-__node_runs_firewalld: "{{ 'host_runs_firewalld' in group_names }}"
+__node_runs_firewalld: "{{ 'firewalld' in ansible_facts.host_observation.unmanaged_services }}"
 
 # Networks whose connections the host would still block. The zone trusted accepts all connections.
 __node_blocked_networks: >-

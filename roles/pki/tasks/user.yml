@@ -45,7 +45,7 @@
             kind: User
             name: "{{ pki_user }}"
   # The host of this task may be unreachable.
-  delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(groups) }}"
+  delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(lookup('quorate.kubernetes.plan', 'survey.masters')) }}"
   when: pki_user_namespace | length > 0
 
 - name: Report the file

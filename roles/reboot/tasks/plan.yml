@@ -19,5 +19,5 @@
   quorate.kubernetes.reboot_plan:
     all: "{{ reboot_all }}"
     upgrade: "{{ reboot_upgrade is changed }}"
-  changed_when: false
+    join_groups: false
   register: reboot_plan

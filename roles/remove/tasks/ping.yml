@@ -6,8 +6,3 @@
   # A dead host can be removed from the cluster too.
   ignore_unreachable: true
   register: remove_answer
-
-- name: Group the hosts by whether they are reachable
-  ansible.builtin.group_by:
-    key: "{{ remove_reach }}"
-  changed_when: false

@@ -3,8 +3,7 @@
   quorate.kubernetes.removal_plan:
     hosts: "{{ __remove_hosts }}"
     members: "{{ __remove_members }}"
-    # The group exists only if hosts that leave are unreachable or compromised.
-    dead: "{{ groups.leaving_dead | default([]) }}"
+    dead: "{{ lookup('quorate.kubernetes.plan', 'removal.dead') }}"
     compromised: "{{ remove_compromised }}"
     force: "{{ remove_force }}"
   register: remove_plan

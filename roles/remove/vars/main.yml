@@ -2,9 +2,8 @@
 __remove_hosts: "{{ [remove_hosts] | flatten | map('split', ',') | flatten | map('trim') | select | unique }}"
 __remove_members: "{{ [remove_members] | flatten | map('split', ',') | flatten | map('trim') | select | unique }}"
 
-# Groups of a host: whether it leaves, and whether it is reachable.
+# The module topology reads the groups leaving and leaving_etcd.
 remove_group: "{{ 'leaving' if inventory_hostname in __remove_hosts else 'leaving_etcd' if inventory_hostname in __remove_members else 'staying' }}"
-remove_reach: "{{ 'leaving_dead' if remove_compromised | bool or remove_answer.unreachable | default(false) else 'leaving_alive' }}"
 
 # Masters that have not got the list of expelled hosts, because they are unreachable.
 __remove_uninformed: "{{ cluster_topology.masters | reject('in', ansible_play_hosts) }}"

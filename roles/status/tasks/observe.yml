@@ -6,12 +6,12 @@
     etcd_directory: "{{ (etcd_data_directory | default('/var/lib/etcd')) if inventory_hostname in cluster_topology.etcd else omit }}"
     etcd_log_directory: "{{ etcd_log_directory ~ '/wal' if etcd_log_directory | default('') else omit }}"
     etcd_snapshot_directory: "{{ etcd_snapshot_directory | default('/var/lib/quorate/snapshots') }}"
+    join_groups: false
   ignore_unreachable: true
   # The report lists the failure.
   ignore_errors: true
   # For hosts that keep the connection open but do not answer.
   timeout: 60
-  changed_when: false
   register: status_host
 
 - name: Query the API, and etcd if it runs on the same host
@@ -54,11 +54,10 @@
     certificate_days: "{{ pki_certificate_days | default(omit) }}"
     coredns: "{{ addons_coredns | default(omit) }}"
     directory: "{{ status_directory }}"
+    join_groups: false
     pki_directory: "{{ status_pki_directory }}"
     renew_before_days: "{{ pki_renew_before_days | default(omit) }}"
     wait: "{{ status_wait }}"
   # One report for the cluster.
   run_once: true
-  # Joining a group is no change.
-  changed_when: false
   register: status_found

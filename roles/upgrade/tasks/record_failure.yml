@@ -14,7 +14,7 @@
     wait_ready: ["{{ inventory_hostname }}"]
     wait_timeout: 30
   # The certificate of this task may change every node, so no worker gets it.
-  delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(groups) }}"
+  delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(lookup('quorate.kubernetes.plan', 'survey.masters')) }}"
   when: upgrade_uncordon_failed | bool
   # A second failure must not hide the first one, which is reported later.
   failed_when: false

@@ -6,5 +6,5 @@ __upgrade_recorded: "{{ groups.get('nodes_failed', []) }}"
 __upgrade_failed: "{{ (__upgrade_recorded + ansible_play_hosts_all | reject('in', ansible_play_hosts) | list) | unique }}"
 
 # The order of the changes. Empty if nothing is restarted.
-__upgrade_order: "{{ hostvars[groups.rollout | first].rollout_steps if groups.get('rollout') else [] }}"
+__upgrade_order: "{{ lookup('quorate.kubernetes.plan', 'order.steps') }}"
 __upgrade_summary: "{{ cluster_topology | quorate.kubernetes.upgrade_summary(hostvars) }}"

@@ -19,7 +19,7 @@
     uncordon_on_failure: true
     wait_timeout: "{{ workers_drain_timeout }}"
   # The certificate of this task may change every node, so no worker gets it.
-  delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(groups) }}"
+  delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(lookup('quorate.kubernetes.plan', 'survey.masters')) }}"
   register: workers_drained
   when: __workers_step.drained
 

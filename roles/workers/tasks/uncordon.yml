@@ -15,6 +15,6 @@
     wait_pods_since: "{{ __workers_restarted if __workers_reboots | default(false) else 0 }}"
     wait_timeout: "{{ workers_ready_timeout }}"
   # The certificate of this task may change every node, so no worker gets it.
-  delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(groups) }}"
+  delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(lookup('quorate.kubernetes.plan', 'survey.masters')) }}"
   vars:
     __workers_restarted: "{{ (ansible_facts.host_observation.restarts.kubelet | default({})).at | default(0) }}"

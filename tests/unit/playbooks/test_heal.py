@@ -90,7 +90,7 @@ class Heal:
 
     def _environment(self) -> Mapping[str, str]:
         kept = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
-        settings = {"COLLECTIONS_PATH": str(self._folder), "HOST_PATTERN_MISMATCH": "ignore", "INJECT_FACT_VARS": "false", "NOCOLOR": "1"}
+        settings = {"COLLECTIONS_PATH": str(self._folder), "HOST_PATTERN_MISMATCH": "error", "INJECT_FACT_VARS": "false", "NOCOLOR": "1"}
         return {**kept, **{f"ANSIBLE_{name}": value for name, value in settings.items()}}
 
 

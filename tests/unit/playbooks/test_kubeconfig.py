@@ -59,7 +59,7 @@ class ControlNode:
 
     def run(self, **variables: str) -> tuple[int, str]:
         command = [sys.executable, "-m", "ansible", "playbook", "-i", str(self.inventory / "hosts.yml"), "-e", json.dumps(variables)]
-        settings = {"COLLECTIONS_PATH": str(self._folder), "HOST_PATTERN_MISMATCH": "ignore", "INJECT_FACT_VARS": "false", "NOCOLOR": "1"}
+        settings = {"COLLECTIONS_PATH": str(self._folder), "HOST_PATTERN_MISMATCH": "error", "INJECT_FACT_VARS": "false", "NOCOLOR": "1"}
         environment = {
             **{name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")},
             **{f"ANSIBLE_{name}": value for name, value in settings.items()},

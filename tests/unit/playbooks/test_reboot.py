@@ -84,6 +84,8 @@ class Connection(ConnectionBase):
             found = results["modules"].get(f"{name} {host}", results["modules"].get(name, {"changed": False}))
             if name == "host_facts" and '"reboot": true' not in text:
                 found["ansible_facts"]["host_observation"]["reboot"] = None
+            elif name == "host_facts" and host not in results["unchanged"]:
+                self._apply(host, found["ansible_facts"]["host_observation"])
             return 0, json.dumps(found).replace('"NOW"', str(time.time())).encode(), b""
         if "shutdown" in cmd:
             locked = _run_lock.acquire(Path(results["inventory"]), process=os.getpid())
@@ -91,6 +93,16 @@ class Connection(ConnectionBase):
             return 0, b"", b""
         boots = (FOLDER / "log").read_text().count(f"{host}: reboot\\n") if host != results["lost"] else 0
         return 0, f"{boots}".encode(), b""
+
+    def _apply(self, host, observation):
+        """What this run has done so far."""
+        log = (FOLDER / "log").read_text()
+        if f"{host}: reboot\\n" in log:
+            observation["reboot"].update(boot="2", reasons=[], planned=False, rebooted=True)
+        if f"{host}: file\\n" in log:
+            observation["reboot"].update(planned=False, rebooted=False)
+        if "node uncordoned" in log:
+            observation["node"] = None
 
     def _log(self, host, words):
         with (FOLDER / "log").open("a") as log:
@@ -133,7 +145,10 @@ class Run:
 
 @pytest.fixture
 def reboot(tmp_path: Path) -> Callable[..., Run]:
-    """Run the playbook. `observed` replaces parts of the observation of a host, and `lost` does not come back from its reboot."""
+    """Run the playbook. `observed` replaces parts of the observation of a host, and `lost` does not come back from its reboot.
+
+    The hosts of `unchanged` report the same at the end as at the beginning.
+    """
     inventory, plugins = tmp_path / "inventory", tmp_path / "plugins"
     plugins.mkdir()
     (plugins / "fake.py").write_text(FAKE_CONNECTION, encoding="utf-8")
@@ -154,7 +169,9 @@ def reboot(tmp_path: Path) -> Callable[..., Run]:
     }
     (inventory / "hosts.json").write_text(json.dumps(groups), encoding="utf-8")
 
-    def run(*arguments: str, observed: Mapping[str, Mapping[str, Any]] | None = None, lost: str = "") -> Run:
+    def run(
+        *arguments: str, observed: Mapping[str, Mapping[str, Any]] | None = None, lost: str = "", unchanged: tuple[str, ...] = ()
+    ) -> Run:
         facts = {
             f"host_facts {name}": {"ansible_facts": {"host_observation": observation(name, **(observed or {}).get(name, {}))}}
             for name in HOSTS
@@ -181,6 +198,7 @@ def reboot(tmp_path: Path) -> Callable[..., Run]:
             "hosts": {address: name for name, address in HOSTS.items()},
             "modules": modules,
             "lost": lost,
+            "unchanged": unchanged,
             "inventory": str(inventory),
         }
         (plugins / "results.json").write_text(json.dumps(results), encoding="utf-8")
@@ -243,6 +261,21 @@ def test_run_stops_at_a_host_that_does_not_come_back(reboot: Callable[..., Run])
     assert "m3: The reboot failed: Timed out waiting for last boot time check (timeout=2)" in run.output
     assert "Hosts that were not reached yet are unchanged" in run.output
     assert run.log[-1] == "m3: reboot"
+
+
+def test_run_fails_if_a_host_does_not_show_its_steps(reboot: Callable[..., Run], tmp_path: Path) -> None:
+    run = reboot("--limit", "m1,w1,w2", write_hooks(tmp_path), observed={"m1": {"reboot": NO_REASON}}, unchanged=("w2",))
+    assert run.code == 2
+    assert "These steps are missing on the hosts: w2: reboot Correct" in run.output
+    assert "after_run m1" not in hook_calls(run.output)
+
+
+def test_plays_keep_their_order_with_another_strategy_in_the_configuration(reboot: Callable[..., Run], monkeypatch) -> None:
+    monkeypatch.setenv("ANSIBLE_STRATEGY", "free")
+    run = reboot(observed={name: {"reboot": NO_REASON} for name in ("m1", "w1", "w2", "w3")})
+    assert run.code == 0, run.output
+    assert run.reboots == ["m3", "m2"]
+    assert "WARNING" not in run.output
 
 
 def test_check_mode_lists_the_hosts_and_reasons(reboot: Callable[..., Run]) -> None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import dataclasses
 import datetime
 import json
 import os
@@ -15,12 +14,17 @@ from typing import Any
 import pytest
 import yaml
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model
 
 ROOT = Path(__file__).resolve().parents[3]
 HOSTS = ("m1", "m2", "m3")
-GROUPS = ("rollout_restart_etcd", "rollout_restart_api_servers", "rollout_restart_controllers", "rollout_restart_leading_controllers")
+CONTROL_PLANE = dict.fromkeys(("kube-apiserver", "kube-controller-manager", "kube-scheduler"), "restart")
+RESTART_ALL = _rollout_plan.steps(
+    dict.fromkeys(HOSTS, _rollout_plan.HostPlan(etcd="restart", control_plane=CONTROL_PLANE)), _rollout_plan.Cluster(masters=HOSTS)
+)
 
 # Replaces the actions that contact a host. It records each call, and raises a connection error in one of them.
 FAKE_ACTION = """
@@ -103,21 +107,20 @@ def play(tmp_path: Path) -> Play:
     }
     observed = {"name": "Observe", "ansible.builtin.set_fact": {**facts, "cacheable": True}}
     hosts: dict[str, Any] = {"masters": {"hosts": {name: {"ansible_connection": "local"} for name in HOSTS}}}
-    # Groups that the plan creates in a real run.
-    hosts |= {group: {"hosts": dict.fromkeys(HOSTS)} for group in GROUPS}
     # One member runs a newer minor version.
     hosts["masters"]["vars"] = {"etcd_cluster": {"members": [{"version": "3.8.0"}, {"version": ""}]}}
     (tmp_path / "hosts.yml").write_text(yaml.safe_dump(hosts), encoding="utf-8")
 
     def run(
-        stage: str, *, lost: str = "", fatal: bool = True, steps: Sequence[_rollout_plan.RolloutStep] = (), plays: str = ""
+        stage: str, *, lost: str = "", fatal: bool = True, steps: Sequence[_rollout_plan.RolloutStep] | None = None, plays: str = ""
     ) -> tuple[int, str, list[str]]:
         text = plays or (ROOT / f"playbooks/stages/{stage}.yml").read_text(encoding="utf-8")
         (tmp_path / "stage.yml").write_text(text if fatal else text.replace("  any_errors_fatal: true\n", ""), encoding="utf-8")
         begin = {"hosts": "all", "gather_facts": False, "tasks": [observed]}
         (tmp_path / "run.yml").write_text(yaml.safe_dump([begin, {"import_playbook": "stage.yml"}]), encoding="utf-8")
-        variables = {**ROLE_VARIABLES, "rollout_steps": [dataclasses.asdict(step) for step in steps]}
-        settings = {"COLLECTIONS_PATH": str(tmp_path), "HOST_PATTERN_MISMATCH": "ignore", "NOCOLOR": "1"}
+        order = _decide.order(RESTART_ALL if steps is None else steps, nodes=HOSTS, starts_masters=False)
+        variables = {**ROLE_VARIABLES, _run_plan.VARIABLE: _run_plan.as_data(_model.Plan(order=order))}
+        settings = {"COLLECTIONS_PATH": str(tmp_path), "NOCOLOR": "1"}
         completed = subprocess.run(
             [sys.executable, "-m", "ansible", "playbook", "-i", "hosts.yml", "-e", json.dumps(variables), "run.yml"],
             env={

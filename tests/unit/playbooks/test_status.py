@@ -99,7 +99,7 @@ class Status:
         (self._actions / "calls").unlink(missing_ok=True)
         settings = {
             "COLLECTIONS_PATH": str(self._folder),
-            "HOST_PATTERN_MISMATCH": "ignore",
+            "HOST_PATTERN_MISMATCH": "error",
             "INJECT_FACT_VARS": "false",
             "INVENTORY_IGNORE_REGEX": "^snapshots$, ^status$",
             "NOCOLOR": "1",

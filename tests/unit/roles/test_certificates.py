@@ -14,13 +14,13 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
-from tests.unit.plugins.plugin_utils._inventory.test_topology import DEFAULTS, HOST_DEFAULTS
 
 from ansible_collections.quorate.kubernetes.plugins.action import certificates as action
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _x509
+from tests.unit.plugins.plugin_utils._inventory.test_topology import DEFAULTS, HOST_DEFAULTS
 
 ROLE = Path(__file__).resolve().parents[3] / "roles/pki"
 LOOPBACK = {"localhost", "127.0.0.1"}

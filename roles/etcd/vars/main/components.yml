@@ -33,3 +33,6 @@ __etcd_components:
       certificate: /etc/etcd/pki/operator.crt
       key: /etc/etcd/pki/operator.key
       timeout: "{{ etcd_ready_timeout }}"
+
+# Of hosts that only run etcd. tasks/load_options.yml loads these variables.
+__etcd_optional_components: "{{ node_standalone_components + monitoring_components + log_shipper_components }}"

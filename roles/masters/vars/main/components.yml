@@ -123,6 +123,4 @@ __masters_components:
 __masters_controllers: "{{ __masters_components | rejectattr('name', 'equalto', 'kube-apiserver') }}"
 
 # Controllers of this master that lead, so the order of the run restarts them last.
-__masters_leading: >-
-  {{ rollout_steps | selectattr('host', 'equalto', inventory_hostname) | selectattr('stage', 'equalto', 'restart_leading_controllers') |
-     map(attribute='actions') | map('list') | flatten }}
+__masters_leading: "{{ lookup('quorate.kubernetes.plan', 'order.leading').get(inventory_hostname, []) }}"

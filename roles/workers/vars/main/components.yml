@@ -1,20 +1,11 @@
 ---
 __workers_self: "{{ cluster_topology.hosts[inventory_hostname] }}"
 
-__workers_observed_masters: >-
-  {{ cluster_topology.masters | select('in', hostvars) | map('extract', hostvars) |
-     selectattr('ansible_facts.host_observation.run', 'defined') |
-     selectattr('ansible_facts.host_observation.run', 'equalto', cluster_topology.run) | map(attribute='inventory_hostname') }}
+__workers_observed_masters: "{{ cluster_topology.masters | select('in', lookup('quorate.kubernetes.plan', 'survey.hosts')) }}"
 __workers_unobserved_masters: "{{ cluster_topology.api.servers | dict2items | rejectattr('key', 'in', __workers_observed_masters) | items2dict }}"
 
-# Whether an interrupted run may have left the node cordoned. The module node checks who cordoned it, before it uncordons it.
-__workers_cordoned: >-
-  {{ ansible_facts.host_observation.node is not none and ansible_facts.host_observation.node.spec.unschedulable | default(false, true) and
-     'quorate.io/cordoned-by' in (ansible_facts.host_observation.node.metadata.annotations or {}) }}
-
 # The step in the order of the run that restarts or reboots this node.
-__workers_step: >-
-  {{ rollout_steps | selectattr('host', 'equalto', inventory_hostname) | selectattr('stage', 'in', ['restart_nodes', 'reboot_hosts']) | first }}
+__workers_step: "{{ lookup('quorate.kubernetes.plan', 'order.node_steps', inventory_hostname) }}"
 
 # Each component may need the ones before it.
 __workers_components: >-

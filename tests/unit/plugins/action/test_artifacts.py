@@ -93,7 +93,7 @@ def source(tmp_path: Path) -> Source:
 def test_missing_artifacts_are_fetched_and_pinned(source: Source) -> None:
     result = source.run("tool")
     assert not result.get("failed"), result
-    assert result["add_host"]["groups"] == ["missing_artifacts"]
+    assert result["joined"] == ["missing_artifacts"]
     assert "tool/1/amd64/tool" in source.lock.read_text(encoding="utf-8")
     assert list((source.cache / "packed").iterdir())
 
@@ -113,12 +113,12 @@ def test_all_errors_of_a_host_are_reported_together(files: list[str], free: int,
     lines = result["msg"].splitlines()
     assert [line[: len(start)] for line, start in zip(lines, expected)] == expected
     assert len(lines) == len(expected)
-    assert "add_host" not in result
+    assert "joined" not in result
     assert not (source.cache / "packed").exists()
 
 
 def test_check_mode_fetches_and_pins_nothing(source: Source) -> None:
     result = source.run("tool", check_mode=True)
-    assert result["add_host"]["groups"] == ["missing_artifacts"]
+    assert result["joined"] == ["missing_artifacts"]
     assert not source.lock.exists()
     assert not (source.cache / "packed").exists()

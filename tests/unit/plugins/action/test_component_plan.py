@@ -59,4 +59,4 @@ def test_failures(observed: dict[str, Any] | None, arguments: dict[str, Any], wo
 )
 def test_groups(active: str, arguments: dict[str, Any], groups: list[str]) -> None:
     result = run(observation(active=active), group="nodes", **arguments)
-    assert result.get("add_host", {}).get("groups", []) == groups
+    assert result.get("joined", []) == groups

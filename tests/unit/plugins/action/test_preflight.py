@@ -89,7 +89,7 @@ def run(
     action = preflight.ActionModule(task, mock.MagicMock(), mock.MagicMock(), None, None, None)
     hosts = {"m1": host("m1", observed=OBSERVED), "w1": host("w1", observed={**OBSERVED, **(w1 or {})})}
     variables = {"ansible_play_hosts": ["m1", "w1"], "cluster_topology": {**TOPOLOGY, **(topology or {})}, "hostvars": hosts}
-    return dict(action.run(None, {**variables, "groups": {preflight.OTHER_VERSION: ["w1"]} if other_version else {}}))
+    return dict(action.run(None, {**variables, "groups": {"host_other_version": ["w1"]} if other_version else {}}))
 
 
 @pytest.mark.parametrize(

@@ -60,14 +60,14 @@ def test_run_with_all_hosts_continues_after_an_interruption() -> None:
     ],
 )
 def test_groups(kinds: tuple[str, ...], groups: list[str]) -> None:
-    assert plan({**STATE, "reasons": [KERNEL]}, kinds=kinds)["add_host"]["groups"] == groups
-    assert "add_host" not in plan(STATE, kinds=kinds)
+    assert plan({**STATE, "reasons": [KERNEL]}, kinds=kinds)["joined"] == groups
+    assert "joined" not in plan(STATE, kinds=kinds)
 
 
 def test_host_that_has_rebooted_in_an_interrupted_run() -> None:
     rebooted = {**STATE, "rebooted": True}
-    assert plan(rebooted, kinds=("node",))["add_host"]["groups"] == ["reboot_unfinished"]
-    assert plan({**rebooted, "reasons": [KERNEL]}, kinds=("node",))["add_host"]["groups"] == ["nodes_restart"]
+    assert plan(rebooted, kinds=("node",))["joined"] == ["reboot_unfinished"]
+    assert plan({**rebooted, "reasons": [KERNEL]}, kinds=("node",))["joined"] == ["nodes_restart"]
 
 
 def test_control_node_does_not_reboot_itself() -> None:

@@ -9,6 +9,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import rollout
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_plans
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
 
 TOPOLOGY: dict[str, Any] = {"run": "7", "masters": ["m1"], "etcd": ["m1", "e1"]}
@@ -66,7 +67,7 @@ def test_reboots_come_from_the_registered_plans() -> None:
     ],
 )
 def test_drained(variables: dict[str, Any], drain: bool, drained: bool) -> None:
-    assert rollout.is_drained(variables, drain=drain) is drained
+    assert _host_plans.is_drained(variables, drain=drain) is drained
 
 
 @pytest.mark.parametrize(

@@ -429,45 +429,31 @@ def test_damaged_record_of_expelled_hosts_is_refused(playbook: Playbook, tmp_pat
 
 STAGES = f"""
 {CHECK}
-- name: Join groups
+- name: Decide a further part
   hosts: m1
   gather_facts: false
   tasks:
-    - name: Join a group for this stage
-      quorate.kubernetes.group_host: {{name: m1, groups: [etcd_start], variables: {{step: 1}}}}
-      changed_when: false
+    - name: Decide it
+      ansible.builtin.import_role: {{name: quorate.kubernetes.cluster, tasks_from: decide}}
+      vars: {{__cluster_part: survey, __cluster_connected: [m1]}}
 
-    - name: Join a group for the whole run
-      ansible.builtin.add_host: {{name: m1, groups: [etcd_restart]}}
-      changed_when: false
-
-- name: Check again
-  hosts: localhost
-  gather_facts: false
-  tasks:
-    - name: Show the group
+    - name: Show the part
       ansible.builtin.debug:
-        msg: "before: {{{{ groups.etcd_start }}}} {{{{ hostvars.m1.step }}}}"
-
-    - name: Begin another stage
-      ansible.builtin.meta: refresh_inventory
+        msg: "before: {{{{ lookup('quorate.kubernetes.plan', 'survey.masters') }}}}"
 
     - name: Check the inventory
-      ansible.builtin.import_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: check
+      ansible.builtin.import_role: {{name: quorate.kubernetes.cluster, tasks_from: check}}
       vars:
         __cluster_run: "{{{{ cluster_topology.run }}}}"
 
-    - name: Show the groups
+    - name: Show the parts
       ansible.builtin.debug:
-        msg: "after: {{{{ groups.etcd_start | default('removed') }}}} {{{{ groups.etcd_restart }}}} {{{{ hostvars.m1.step | default('removed') }}}}"
+        msg: "after: {{{{ lookup('quorate.kubernetes.plan', 'survey.masters') }}}} {{{{ lookup('quorate.kubernetes.plan', 'cluster.nodes') }}}}"
 """
 
 
-def test_next_stage_of_a_run_has_its_own_groups(playbook: Playbook) -> None:
-    """The check would refuse the group etcd_start, because its name resembles etcd_spares."""
+def test_next_stage_of_a_run_has_its_own_plan(playbook: Playbook) -> None:
     run = playbook.run({"masters": hosts("m1"), "workers": hosts("w1")}, playbook=STAGES)
     assert run.code == 0, run.output
-    assert "before: ['m1'] 1" in run.output
-    assert "after: removed ['m1'] removed" in run.output
+    assert "before: ['m1']" in run.output
+    assert "after: [] ['m1', 'w1']" in run.output

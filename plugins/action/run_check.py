@@ -1,0 +1,57 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action plugin of the module run_check. It holds the plan of a run against the last observations. No host is contacted."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Mapping
+from typing import Any, ClassVar
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _host_plans, _observation, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._rollout_plan import HostPlan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _verify
+
+RESULTS = (_host_plans.ETCD, _host_plans.OPTIONS, _host_plans.CONTROL_PLANE, _host_plans.NODE)
+
+NO_PLAN = (
+    "The run has changed no component, because it ended before it had a plan. Correct the errors above. If there are none, --limit has no host of the "
+    "cluster."
+)
+
+
+def missing(plan: _model.Plan, topology: Mapping[str, Any], hostvars: Mapping[str, Any]) -> dict[str, list[str]]:
+    """The steps of each host that the run has not done."""
+    found, lacked_programs = {}, set(plan.programs.hosts)
+    for name in plan.changes.verify:
+        variables = _ansible.raw_variables(hostvars, name)
+        steps = _verify.missing(plan.changes.hosts[name], _left(variables, run=topology["run"], kinds=topology["hosts"][name]["kinds"]))
+        if name in lacked_programs and variables[_host_plans.PROGRAMS].get("plan", True):
+            steps.insert(0, _verify.INSTALL_PROGRAMS)
+        if steps:
+            found[name] = steps
+    return found
+
+
+def _left(variables: Mapping[str, Any], *, run: str, kinds: list[str]) -> HostPlan:
+    """What is still to do on a host. If it was not observed and compared again, its results are those that the plan was made from."""
+    observation = _observation.of_host(variables, run=run)
+    left = _host_plans.plan({name: variables.get(name) or {} for name in RESULTS}, observation, kinds=kinds)
+    return dataclasses.replace(left, boot=_host_plans.boot(observation))
+
+
+class ActionModule(_decision.DecisionAction):
+    """Fail with the planned steps that the hosts do not show."""
+
+    BYPASS_HOST_LOOP = True
+    ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {"required": {"type": "bool", "default": True}}
+
+    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        plan = _run_plan.current(task_vars)
+        if arguments["required"] and "changes" not in plan.decided:
+            raise _decision.Refused(NO_PLAN)
+        if steps := missing(plan, task_vars["cluster_topology"], task_vars["hostvars"]):
+            raise _decision.Refused(_verify.report(steps))
+        return {"verified": list(plan.changes.verify)}

@@ -1,0 +1,143 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action plugin of the module run_plan. It decides one part of the plan of a run. No host is contacted."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Callable, Mapping
+from typing import Any, ClassVar
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _host_plans, _observation, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model
+
+TAGS = (
+    "Nothing was changed, because --tags or --skip-tags leaves out the tasks of quorate.kubernetes. They have no tags: a run plans all changes together, "
+    "and changes only what differs. Leave these options out, or use --limit. In a playbook of your own, give import_playbook a tag."
+)
+
+
+class Run:
+    """What a run knows so far. Each public method returns the plan with one more part."""
+
+    def __init__(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, check_mode: bool) -> None:
+        self._arguments = arguments
+        self._task_vars = task_vars
+        self._check_mode = check_mode
+        self._topology = task_vars["cluster_topology"]
+        self._hostvars = task_vars["hostvars"]
+
+    def cluster(self, _former: _model.Plan) -> _model.Plan:
+        """A new plan. What was decided for an earlier topology does not count any more."""
+        return _model.Plan(cluster=_decide.cluster(self._topology, self._task_vars["groups"]))
+
+    def survey(self, plan: _model.Plan) -> _model.Plan:
+        found = _observation.of_hosts(self._task_vars["ansible_play_hosts"], self._hostvars, run=self._topology["run"])
+        observations = {name: one for name, one in found.items() if one}
+        return dataclasses.replace(plan, survey=_decide.survey(self._topology, observations, connected=self._arguments["connected"]))
+
+    def programs(self, plan: _model.Plan) -> _model.Plan:
+        lacking = [name for name in plan.survey.hosts if self._result(name, _host_plans.PROGRAMS)["plan"]]
+        return dataclasses.replace(plan, programs=_decide.programs(lacking, in_use=bool(plan.survey.other_version)))
+
+    def changes(self, plan: _model.Plan) -> _model.Plan:
+        hosts_of = {
+            "etcd": {_host_plans.ETCD: plan.cluster.etcd, _host_plans.OPTIONS: plan.survey.with_options},
+            "control_plane": {_host_plans.CONTROL_PLANE: plan.cluster.masters},
+            "nodes": {_host_plans.NODE: plan.cluster.nodes},
+            "reboot": {_host_plans.REBOOT: plan.cluster.hosts},
+        }
+        needed = {result: set(hosts) for subject in self._arguments["compared"] for result, hosts in hosts_of[subject].items()}
+        plans, store_network = {}, []
+        for name in plan.survey.hosts:
+            variables = _ansible.raw_variables(self._hostvars, name)
+            results = {result: plain(_host_plans.result(name, variables, result)) for result, hosts in needed.items() if name in hosts}
+            observation = _observation.of_host(variables, run=self._topology["run"])
+            plans[name] = _host_plans.plan(results, observation, kinds=self._topology["hosts"][name]["kinds"])
+            if _host_plans.ETCD in results and results[_host_plans.ETCD]["also"]["store_network"]:
+                store_network.append(name)
+        plans = _host_plans.with_drains(self._topology, self._hostvars, plans, drain=self._arguments["drain"])
+        return self._with_changes(plan, _decide.changes(self._topology, plans, store_network=store_network))
+
+    def order(self, plan: _model.Plan) -> _model.Plan:
+        joining = [name for name, host in plan.changes.hosts.items() if host.etcd == _rollout_plan.JOIN]
+        returning = [name for name in joining if self._result(name, _host_plans.ETCD)["also"]["returns"]]
+        steps = _host_plans.steps(self._topology, self._hostvars, plan.changes.hosts, returning=returning)
+        order = _decide.order(steps, nodes=plan.cluster.nodes, starts_masters=bool(plan.changes.start_control_plane))
+        return dataclasses.replace(plan, order=order)
+
+    def healing(self, plan: _model.Plan) -> _model.Plan:
+        decided = self._arguments["healing"]
+        healing = _decide.healing(self._topology, action=decided["action"], unreachable=decided["unreachable"])
+        return dataclasses.replace(plan, healing=healing)
+
+    def replacement(self, plan: _model.Plan) -> _model.Plan:
+        observed = _observation.of_hosts(plan.cluster.masters, self._hostvars, run=self._topology["run"])
+        control_planes = {name: self._result(name, _host_plans.CONTROL_PLANE)["actions"] for name, one in observed.items() if one}
+        decided = self._arguments["healing"]
+        replacement = _decide.replacement(self._topology, control_planes, voters=decided["voters"], resumes=decided["resumes"])
+        return self._with_changes(dataclasses.replace(plan, replacement=replacement), _decide.replacement_changes(replacement))
+
+    def removal(self, plan: _model.Plan) -> _model.Plan:
+        # The ping of a compromised host is skipped.
+        answers = {name: _ansible.raw_variables(self._hostvars, name)["remove_answer"] for name in plan.cluster.leaving}
+        dead = [name for name, answer in answers.items() if answer.get("skipped") or answer.get("unreachable")]
+        return dataclasses.replace(plan, removal=_model.Removal(reset=[name for name in answers if name not in dead], dead=dead))
+
+    def _result(self, host: str, name: str) -> Mapping[str, Any]:
+        return _host_plans.result(host, _ansible.raw_variables(self._hostvars, host), name)
+
+    def _with_changes(self, plan: _model.Plan, changes: _model.Changes) -> _model.Plan:
+        hosts = {**dict.fromkeys(plan.programs.hosts, _rollout_plan.HostPlan()), **changes.hosts}
+        changes = dataclasses.replace(changes, hosts=hosts, verify=[] if self._check_mode else list(hosts))
+        return dataclasses.replace(plan, changes=changes)
+
+
+PARTS: Mapping[str, Callable[[Run, _model.Plan], _model.Plan]] = {
+    "cluster": Run.cluster,
+    "survey": Run.survey,
+    "programs": Run.programs,
+    "changes": Run.changes,
+    "order": Run.order,
+    "healing": Run.healing,
+    "replacement": Run.replacement,
+    "removal": Run.removal,
+}
+
+
+class ActionModule(_decision.DecisionAction):
+    """Return the plan with one more part. Print the order, once it is decided."""
+
+    BYPASS_HOST_LOOP = True
+    ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
+        "compared": {"type": "list", "elements": "str", "choices": ["control_plane", "etcd", "nodes", "reboot"], "default": []},
+        "connected": {"type": "list", "elements": "str", "default": []},
+        "drain": {"type": "bool", "default": False},
+        "healing": {
+            "type": "dict",
+            "options": {
+                "action": {"type": "str"},
+                "resumes": {"type": "bool", "default": False},
+                "unreachable": {"type": "list", "elements": "str", "default": []},
+                "voters": {"type": "list", "elements": "str", "default": []},
+            },
+        },
+        "part": {"type": "str", "choices": list(PARTS), "required": True},
+    }
+
+    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        if "cluster_topology" not in task_vars:
+            # Only the first task of the plan has the tag always. With further tags of an import, the user has chosen to leave the playbook out.
+            if set(self._task.tags) - {"always"}:
+                return {"skipped": True}
+            raise _decision.Refused(TAGS)
+        part = arguments["part"]
+        plan = PARTS[part](Run(arguments, task_vars, check_mode=self._task.check_mode), _run_plan.current(task_vars))
+        if part == "order":
+            for step in plan.order.steps:
+                self._display.display(step["text"])
+        return {"run_plan": _run_plan.as_data(dataclasses.replace(plan, decided=[*plan.decided, part]))}

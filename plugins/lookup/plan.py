@@ -1,0 +1,70 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: plan
+short_description: Read a field of the plan of the run
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - The plays of the collection take their hosts and batches from the plan. M(quorate.kubernetes.run_plan) decides its parts.
+  - A part that is not decided has no hosts. An unknown field is an error, also in a syntax check.
+  - It is internal to the playbooks of the collection. C(plugins/plugin_utils/_run/_model.py) describes the fields.
+options:
+  _terms:
+    description:
+      - The part and its fields, joined by dots.
+      - A second term is the name of a host, if the field has an entry for each host.
+    type: list
+    elements: str
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Restart nodes
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'order.restart_nodes.hosts') }}"
+  serial: "{{ lookup('quorate.kubernetes.plan', 'order.restart_nodes.batches') }}"
+  tasks:
+    - name: Show the step of the node
+      ansible.builtin.debug:
+        msg: "{{ lookup('quorate.kubernetes.plan', 'order.node_steps', inventory_hostname).text }}"
+"""
+
+RETURN = r"""
+_raw:
+  description: The value of the field.
+  type: raw
+"""
+
+from collections.abc import Mapping
+from typing import Any, Optional
+
+from ansible.errors import AnsibleLookupError
+from ansible.plugins.lookup import LookupBase
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_plan
+
+FROM_THE_BEGINNING = (
+    "Nothing was changed, because --start-at-task leaves out the tasks that check the cluster and plan the run. Run the playbook from its beginning: it "
+    "skips what is done."
+)
+
+
+class LookupModule(LookupBase):
+    """Reads the plan."""
+
+    def run(self, terms: list[Any], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[Any]:
+        self.set_options(direct=kwargs)
+        value: Any = _run_plan.data(variables or {})
+        if not value["decided"] and _ansible.command_line().get("start_at_task"):
+            raise AnsibleLookupError(FROM_THE_BEGINNING)
+        path = [*str(terms[0]).split("."), *map(str, terms[1:])]
+        for name in path:
+            if not isinstance(value, Mapping) or name not in value:
+                raise AnsibleLookupError(f"The plan of the run has no field {'.'.join(path)}.")
+            value = value[name]
+        return [value]

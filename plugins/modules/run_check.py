@@ -1,0 +1,43 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: run_check
+short_description: Check that a run has done its plan
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - Holds each step of the plan of M(quorate.kubernetes.run_plan) against the last observation and comparison of its host. No host is contacted.
+  - Fails with the missing steps of each host. If a host was not observed again, all its steps are missing.
+  - In check mode no step is expected.
+extends_documentation_fragment:
+  - quorate.kubernetes._attributes.info_module
+  - quorate.kubernetes._attributes.action
+options:
+  required:
+    description:
+      - Whether to fail if the run has not decided its changes.
+    type: bool
+    default: true
+seealso:
+  - module: quorate.kubernetes.run_plan
+"""
+
+EXAMPLES = r"""
+- name: Hold each planned step against what the hosts report
+  quorate.kubernetes.run_check:
+  run_once: true
+"""
+
+RETURN = r"""
+verified:
+  description: The hosts that the run has changed.
+  returned: success
+  type: list
+  elements: str
+  sample: [m1, w2]
+"""

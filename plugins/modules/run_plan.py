@@ -1,0 +1,86 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: run_plan
+short_description: Decide one part of the plan of a run
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - Returns the plan of the run with one more part. The plays of the collection read their hosts and batches from it with
+    P(quorate.kubernetes.plan#lookup). No host is contacted.
+  - Needs the facts C(cluster_topology) and C(host_observation), and the results of the tasks that have compared the hosts.
+  - It fails if an observed host lacks such a result. That host may need changes, so it never counts as unchanged.
+extends_documentation_fragment:
+  - quorate.kubernetes._attributes.info_module
+  - quorate.kubernetes._attributes.action
+options:
+  compared:
+    description:
+      - What the tasks before have compared on each host. For O(part=changes).
+    type: list
+    elements: str
+    choices: [control_plane, etcd, nodes, reboot]
+    default: []
+  connected:
+    description:
+      - Masters that were not observed, but have answered. For O(part=survey).
+    type: list
+    elements: str
+    default: []
+  drain:
+    description:
+      - Whether the playbook drains nodes, as with O(quorate.kubernetes.rollout#module:drain). For O(part=changes).
+    type: bool
+    default: false
+  healing:
+    description:
+      - What the playbook C(heal) has found. For O(part=healing) and O(part=replacement).
+    type: dict
+    suboptions:
+      action:
+        description: The decision of M(quorate.kubernetes.etcd_healing).
+        type: str
+      resumes:
+        description: Whether an earlier run has recorded a replacement.
+        type: bool
+        default: false
+      unreachable:
+        description: The members whose hosts have not answered.
+        type: list
+        elements: str
+        default: []
+      voters:
+        description: The members that vote.
+        type: list
+        elements: str
+        default: []
+  part:
+    description:
+      - The part to decide. V(cluster) begins a new plan. V(order) is printed too.
+    type: str
+    choices: [cluster, survey, programs, changes, order, healing, replacement, removal]
+    required: true
+seealso:
+  - module: quorate.kubernetes.run_check
+"""
+
+EXAMPLES = r"""
+- name: Decide which hosts each play changes
+  quorate.kubernetes.run_plan:
+    part: changes
+    compared: [etcd, control_plane, nodes]
+  run_once: true
+  register: decided
+"""
+
+RETURN = r"""
+run_plan:
+  description: The whole plan. C(plugins/plugin_utils/_run/_model.py) describes its fields.
+  returned: success
+  type: dict
+"""

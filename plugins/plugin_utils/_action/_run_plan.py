@@ -1,0 +1,34 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: finds the plan of a run in the variables of a task or a play.
+
+It is a variable of localhost, so that a play can read it before it has hosts, and no host has a copy. roles/cluster/tasks/decide.yml sets it.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model
+
+VARIABLE = "__cluster_plan"
+
+
+def data(variables: Mapping[str, Any]) -> Mapping[str, Any]:
+    """The plan as Ansible stores it. It has no hosts before the first task, and in a syntax check."""
+    hostvars = variables.get("hostvars")
+    stored = _ansible.raw_variables(hostvars, "localhost").get(VARIABLE) if hostvars is not None else None
+    return stored or as_data(_model.Plan())
+
+
+def current(variables: Mapping[str, Any]) -> _model.Plan:
+    return _model.parse(plain(data(variables)))
+
+
+def as_data(plan: _model.Plan) -> dict[str, Any]:
+    return plain(dataclasses.asdict(plan))

@@ -1,0 +1,180 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: decides the parts of the plan of a run."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Callable, Collection, Mapping, Sequence
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import RESTART, START, UNCHANGED, host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._rollout_plan import HostPlan, RolloutStep
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS, LEAVING, LEAVING_ETCD
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model
+
+Topology = Mapping[str, Any]
+Observation = Mapping[str, Any]
+
+BOOTSTRAP = "bootstrap"
+
+
+def cluster(topology: Topology, groups: Mapping[str, Sequence[str]]) -> _model.Cluster:
+    return _model.Cluster(
+        hosts=list(topology["in_use"]),
+        etcd=list(topology["etcd"]),
+        masters=list(topology["masters"]),
+        nodes=list(topology["nodes"]),
+        inventory=list(dict.fromkeys(host for name in GROUPS for host in groups.get(name, ()))),
+        leaving=list(groups.get(LEAVING, ())),
+        leaving_etcd=list(groups.get(LEAVING_ETCD, ())),
+        hooks=list(topology["hooks"]),
+    )
+
+
+def lacks_command(observation: Observation) -> bool:
+    return any(path is None for path in (observation.get("commands") or {}).values())
+
+
+def runs_firewalld(observation: Observation) -> bool:
+    return _fitness.FIREWALLD in (observation.get("unmanaged_services") or ())
+
+
+def runs_other_version(observation: Observation, versions: Mapping[str, str]) -> bool:
+    return _upgrade.differs(_upgrade.running_versions(observation), versions)
+
+
+def has_quorum(observation: Observation) -> bool:
+    return bool((observation.get("etcd") or {}).get("quorum"))
+
+
+def has_reboot_record(observation: Observation) -> bool:
+    reboot = observation.get("reboot") or {}
+    return bool(reboot.get("planned") or reboot.get("rebooted"))
+
+
+def survey(topology: Topology, observations: Mapping[str, Observation], *, connected: Collection[str] = ()) -> _model.Survey:
+    """What follows from the observations. C(connected) are masters outside of the limit that have answered.
+
+    The kind of a host comes from the topology, because a compromised worker could claim to be a member of etcd.
+    """
+    with_quorum = [name for name in topology["etcd"] if has_quorum(observations.get(name, {}))]
+    return _model.Survey(
+        hosts=list(observations),
+        masters=[name for name in topology["masters"] if name in observations or name in connected],
+        etcd=list(dict.fromkeys([*with_quorum, *topology["etcd"]])),
+        with_quorum=with_quorum,
+        other_version=[name for name, one in observations.items() if runs_other_version(one, topology["versions"])],
+        prepare_system=[name for name, one in observations.items() if lacks_command(one) or runs_firewalld(one)],
+        with_options=[name for name in topology["etcd"] if name in observations and _has_options(topology, name, observations[name])],
+        reboot_interrupted=[name for name, one in observations.items() if has_reboot_record(one)],
+    )
+
+
+def _has_options(topology: Topology, name: str, observation: Observation) -> bool:
+    """A host that only runs etcd has no other kinds than its options. It may still run a component of an option that was turned off."""
+    kinds = set(topology["hosts"][name]["kinds"])
+    running = set(observation["components"]) & set(topology["components"])
+    return "node" not in kinds and bool((kinds | running) - {"etcd", "etcd_spare"})
+
+
+def programs(lacking: Sequence[str], *, in_use: bool) -> _model.Programs:
+    """A cluster that is in use gets them in batches, because copying and unpacking hundreds of megabytes slows down pods."""
+    return _model.Programs(hosts=lacking, batches=["20%" if in_use else "100%"])
+
+
+def changes(topology: Topology, plans: Mapping[str, HostPlan], *, store_network: Sequence[str] = ()) -> _model.Changes:
+    """The hosts of each play, from the plan of each host."""
+    hosts = {name: plan for name, plan in plans.items() if plan != HostPlan()}
+
+    def those(holds: Callable[[HostPlan], object]) -> list[str]:
+        return [name for name, plan in hosts.items() if holds(plan)]
+
+    return _model.Changes(
+        hosts=hosts,
+        bootstrap_etcd=those(lambda plan: plan.etcd == BOOTSTRAP),
+        start_etcd=those(lambda plan: plan.etcd == START),
+        store_network=store_network,
+        change_snapshot_timer=those(lambda plan: plan.snapshot_timer),
+        change_options=those(lambda plan: plan.options),
+        start_control_plane=those(lambda plan: host_action(plan.control_plane) == START),
+        change_nodes=those(lambda plan: host_action(plan.node) != UNCHANGED),
+        start_nodes=those(lambda plan: host_action(plan.node) == START),
+        uncordon_nodes=those(lambda plan: plan.cordoned and not plan.interrupts_node),
+        resume_reboot=those(lambda plan: plan.rebooted and not plan.reboot),
+        interrupt_etcd=[name for name in those(lambda plan: plan.reboot or plan.etcd == RESTART) if name in topology["etcd"]],
+        interrupt_control_plane=[name for name in those(lambda plan: plan.interrupts_control_plane) if name in topology["masters"]],
+        need_order=those(lambda plan: plan.etcd in (_rollout_plan.JOIN, RESTART) or plan.interrupts_control_plane or plan.interrupts_node),
+    )
+
+
+def order(steps: Sequence[RolloutStep], *, nodes: Sequence[str], starts_masters: bool) -> _model.Order:
+    """The hosts and batches of each play, from the steps in their order."""
+
+    def stage(name: str) -> _model.Stage:
+        return _model.Stage([step.host for step in steps if step.stage == name], _rollout_plan.batch_sizes(steps, name) or [1])
+
+    data = [{**dataclasses.asdict(step), "text": f"{number}. {_rollout_plan.text(step)}"} for number, step in enumerate(steps, 1)]
+    servers = stage(_rollout_plan.RESTART_API_SERVERS)
+    return _model.Order(
+        steps=data,
+        join_etcd=stage(_rollout_plan.JOIN_ETCD),
+        restart_etcd=stage(_rollout_plan.RESTART_ETCD),
+        add_masters=nodes if starts_masters and servers.hosts else [],
+        restart_api_servers=servers,
+        restart_controllers=stage(_rollout_plan.RESTART_CONTROLLERS),
+        restart_leading_controllers=stage(_rollout_plan.RESTART_LEADING_CONTROLLERS),
+        restart_nodes=stage(_rollout_plan.RESTART_NODES),
+        reboot_hosts=stage(_rollout_plan.REBOOT_HOSTS),
+        leading={step.host: list(step.actions) for step in steps if step.stage == _rollout_plan.RESTART_LEADING_CONTROLLERS},
+        node_steps={step["host"]: step for step in data if step["stage"] in (_rollout_plan.RESTART_NODES, _rollout_plan.REBOOT_HOSTS)},
+    )
+
+
+def healing(topology: Topology, *, action: str, unreachable: Collection[str]) -> _model.Healing:
+    """C(action) is the decision of the module etcd_healing."""
+    involved = dict.fromkeys([*topology["masters"], *topology["etcd"], *topology["etcd_spares"]])
+    return _model.Healing(
+        ask_again=[name for name in topology["etcd"] if name not in unreachable] if action == "cancel" else [],
+        take_part=[name for name in involved if name not in unreachable] if action == "heal" else [],
+    )
+
+
+def replacement(
+    topology: Topology, control_planes: Mapping[str, Mapping[str, str]], *, voters: Collection[str], resumes: bool
+) -> _model.Replacement:
+    """The spares that join, and the masters whose API servers get their addresses.
+
+    Args:
+        topology: the topology with the spares as members.
+        control_planes: the planned actions of each reachable master, without the spares.
+        voters: the members that vote now.
+        resumes: whether an interrupted run has recorded a replacement. Then each API server lacks the address of its spare already.
+    """
+    expected = {_rollout_plan.API_SERVER} if resumes else set()
+    matching = [name for name in topology["masters"] if name in control_planes and set(control_planes[name]) <= expected]
+    unreachable = [name for name in topology["masters"] if name not in control_planes]
+    return _model.Replacement(
+        spares=sorted(name for name in topology["etcd_replaced"].values() if name in topology["etcd"] and name not in voters),
+        # None if a master is unreachable, because the other API servers are needed then.
+        masters=[] if unreachable else matching,
+        unreachable_masters=unreachable,
+        differing_masters=[name for name in topology["masters"] if name not in matching],
+    )
+
+
+def replacement_changes(replaced: _model.Replacement) -> _model.Changes:
+    """What a replacement changes on each host. It has its own plays, so no other field has hosts."""
+    return _model.Changes(
+        hosts={
+            name: HostPlan(
+                etcd=_rollout_plan.JOIN if name in replaced.spares else UNCHANGED,
+                control_plane={_rollout_plan.API_SERVER: RESTART} if name in replaced.masters else {},
+            )
+            for name in (*replaced.spares, *replaced.masters)
+        }
+    )

@@ -1,0 +1,158 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the plan of a run. Every play takes its hosts and batches from it, by the name of a field.
+
+The plan has one part for each thing that a run learns. One task decides each part. Until then the part has no hosts.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._rollout_plan import HostPlan
+
+Hosts = Sequence[str]
+"""Names in the inventory, in the order of the play."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Cluster:
+    """The hosts by their kind. They differ from the groups of the inventory if a spare has replaced a member, and while hosts are removed."""
+
+    hosts: Hosts = ()  # all but unused spares
+    etcd: Hosts = ()
+    masters: Hosts = ()
+    nodes: Hosts = ()
+    inventory: Hosts = ()  # also unused spares and replaced members
+    leaving: Hosts = ()
+    leaving_etcd: Hosts = ()  # only their member of etcd leaves
+    hooks: Sequence[str] = ()  # names of the hooks that the inventory has
+
+
+@dataclasses.dataclass(frozen=True)
+class Survey:
+    """What follows from the observations of the hosts."""
+
+    hosts: Hosts = ()  # observed
+    masters: Hosts = ()  # reachable, also if the limit of the run leaves them out
+    etcd: Hosts = ()  # all members, first those that answer through the quorum
+    with_quorum: Hosts = ()
+    other_version: Hosts = ()  # run a component in another version than the inventory wants
+    prepare_system: Hosts = ()  # lack a command, or run firewalld
+    with_options: Hosts = ()  # only run etcd, and have or want optional components
+    reboot_interrupted: Hosts = ()
+
+
+@dataclasses.dataclass(frozen=True)
+class Programs:
+    """The hosts that lack programs."""
+
+    hosts: Hosts = ()
+    batches: Sequence[str] = ("100%",)
+
+
+@dataclasses.dataclass(frozen=True)
+class Changes:
+    """What differs on each host, and the hosts of the plays that need no order."""
+
+    hosts: Mapping[str, HostPlan] = dataclasses.field(default_factory=dict)  # without the hosts that stay as they are
+    bootstrap_etcd: Hosts = ()
+    start_etcd: Hosts = ()
+    store_network: Hosts = ()
+    change_snapshot_timer: Hosts = ()
+    change_options: Hosts = ()
+    start_control_plane: Hosts = ()
+    change_nodes: Hosts = ()  # start or restart
+    start_nodes: Hosts = ()
+    uncordon_nodes: Hosts = ()
+    resume_reboot: Hosts = ()
+    interrupt_etcd: Hosts = ()  # restart or reboot, so their order depends on the leader
+    interrupt_control_plane: Hosts = ()
+    need_order: Hosts = ()
+    verify: Hosts = ()  # observed again at the end
+
+
+@dataclasses.dataclass(frozen=True)
+class Stage:
+    """The hosts of a play that interrupts them, and the sizes of its batches."""
+
+    hosts: Hosts = ()
+    batches: Sequence[int] = (1,)
+
+
+@dataclasses.dataclass(frozen=True)
+class Order:
+    """The order in which hosts of a running cluster are interrupted."""
+
+    steps: Sequence[Mapping[str, Any]] = ()  # as the module rollout returns them
+    join_etcd: Stage = Stage()
+    restart_etcd: Stage = Stage()
+    add_masters: Hosts = ()  # nodes whose load balancers need the new masters before the others restart
+    restart_api_servers: Stage = Stage()
+    restart_controllers: Stage = Stage()
+    restart_leading_controllers: Stage = Stage()
+    restart_nodes: Stage = Stage()
+    reboot_hosts: Stage = Stage()
+    leading: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)  # master -> its controllers that restart last
+    node_steps: Mapping[str, Mapping[str, Any]] = dataclasses.field(default_factory=dict)  # host -> the step that restarts or reboots it
+
+
+@dataclasses.dataclass(frozen=True)
+class Healing:
+    """The hosts that the playbook heal contacts after it has asked the members."""
+
+    ask_again: Hosts = ()  # a member answers again, so its replacement is cancelled
+    take_part: Hosts = ()
+
+
+@dataclasses.dataclass(frozen=True)
+class Replacement:
+    """The hosts that the playbook heal changes, and the masters that it leaves as they are."""
+
+    spares: Hosts = ()
+    masters: Hosts = ()
+    unreachable_masters: Hosts = ()
+    differing_masters: Hosts = ()  # a restart would apply unrelated changes
+
+
+@dataclasses.dataclass(frozen=True)
+class Removal:
+    """The hosts that the playbook remove takes out of the cluster."""
+
+    reset: Hosts = ()
+    dead: Hosts = ()  # unreachable or compromised
+
+
+@dataclasses.dataclass(frozen=True)
+class Plan:
+    """The plan of a run."""
+
+    cluster: Cluster = Cluster()
+    survey: Survey = Survey()
+    programs: Programs = Programs()
+    changes: Changes = dataclasses.field(default_factory=Changes)
+    order: Order = dataclasses.field(default_factory=Order)
+    healing: Healing = Healing()
+    replacement: Replacement = Replacement()
+    removal: Removal = Removal()
+    decided: Sequence[str] = ()  # names of the parts that are decided
+
+
+def parse(data: Mapping[str, Any]) -> Plan:
+    """The plan from the data that C(dataclasses.asdict) has made of it."""
+    changes, order = data["changes"], data["order"]
+    stages = {name: Stage(**order[name]) for name, default in vars(Order()).items() if isinstance(default, Stage)}
+    return Plan(
+        cluster=Cluster(**data["cluster"]),
+        survey=Survey(**data["survey"]),
+        programs=Programs(**data["programs"]),
+        changes=Changes(**{**changes, "hosts": {name: HostPlan(**host) for name, host in changes["hosts"].items()}}),
+        order=Order(**{**order, **stages}),
+        healing=Healing(**data["healing"]),
+        replacement=Replacement(**data["replacement"]),
+        removal=Removal(**data["removal"]),
+        decided=data["decided"],
+    )

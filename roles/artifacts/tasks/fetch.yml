@@ -1,0 +1,7 @@
+---
+- name: Fetch and verify what the host lacks
+  ansible.builtin.import_tasks: install.yml
+  vars:
+    artifacts_state: fetched
+    # The plan of the run has the hosts that lack programs.
+    __artifacts_group: ""

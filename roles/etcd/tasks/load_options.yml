@@ -1,0 +1,16 @@
+---
+# For hosts that only run etcd. On nodes, the role workers does it.
+- name: Load the variables of node_exporter
+  ansible.builtin.import_role:
+    name: quorate.kubernetes.node
+    tasks_from: definition
+
+- name: Load the variables of the metrics proxy
+  ansible.builtin.import_role:
+    name: quorate.kubernetes.monitoring
+    tasks_from: definition
+
+- name: Load the variables of the log shipper
+  ansible.builtin.import_role:
+    name: quorate.kubernetes.log_shipper
+    tasks_from: definition

@@ -1,0 +1,83 @@
+"""The action plugins run_plan and run_check, with the results that the tasks of a run register."""
+
+from __future__ import annotations
+
+from unittest import mock
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.action import run_check, run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_plan
+
+TOPOLOGY = {
+    "run": "7",
+    "hosts": {"m1": {"kinds": ["etcd", "master", "node", "containerd"]}, "w1": {"kinds": ["worker", "node", "containerd"]}},
+    "in_use": ["m1", "w1"],
+    "etcd": ["m1"],
+    "masters": ["m1"],
+    "nodes": ["m1", "w1"],
+    "hooks": {},
+    "components": [],
+    "versions": {},
+}
+UNCHANGED = {"action": "unchanged", "actions": {}, "also": {"store_network": False}}
+
+
+class Run:
+    """A run whose hosts have no changes, until a test gives them other results."""
+
+    def __init__(self, *, check_mode=False):
+        self.check_mode = check_mode
+        facts = {"ansible_facts": {"host_observation": {"run": "7", "components": {}, "platform": {"hostname": "x"}}}}
+        node = {**facts, "__artifacts_result": {"plan": []}, "workers_plan": UNCHANGED}
+        self.hosts = {"localhost": {}, "m1": {**node, "etcd_plan": UNCHANGED, "masters_plan": UNCHANGED}, "w1": node}
+
+    def call(self, action, **arguments):
+        task = mock.MagicMock(check_mode=self.check_mode, async_val=0, diff=False, args=arguments)
+        variables = {"cluster_topology": TOPOLOGY, "hostvars": self.hosts, "groups": {}, "ansible_play_hosts": ["m1", "w1"]}
+        return action.ActionModule(task, mock.MagicMock(), mock.MagicMock(), None, None, None).run(None, variables)
+
+    def plan(self):
+        for part in ("cluster", "survey", "programs", "changes", "order"):
+            result = self.call(run_plan, part=part, compared=["etcd", "control_plane", "nodes"])
+            if result.get("failed"):
+                break
+            self.hosts["localhost"][_run_plan.VARIABLE] = result["run_plan"]
+        return result
+
+
+@pytest.mark.parametrize("result", [None, {"skipped": True}, {"failed": True}], ids=["not run", "skipped", "failed"])
+@pytest.mark.parametrize(
+    ("host", "name"), [("w1", "workers_plan"), ("m1", "etcd_plan"), ("m1", "masters_plan"), ("w1", "__artifacts_result")]
+)
+def test_missing_result_never_means_unchanged(host, name, result):
+    run = Run()
+    run.hosts[host][name] = result
+    assert f"cannot plan the changes of {host}: the task that registers {name}" in run.plan()["msg"]
+
+
+def test_run_fails_until_the_hosts_show_its_steps():
+    run = Run()
+    run.hosts["m1"]["masters_plan"] = {"actions": {"kube-apiserver": "restart"}}
+    run.hosts["w1"]["__artifacts_result"] = {"plan": ["install kubelet"]}
+    assert run.plan()["run_plan"]["order"]["restart_api_servers"]["hosts"] == ["m1"]
+    assert sorted(run.call(run_check)["msg"].splitlines()[1:-1]) == ["m1: restart kube-apiserver", "w1: install the programs"]
+    run.hosts["m1"]["masters_plan"] = UNCHANGED
+    run.hosts["w1"]["__artifacts_result"] = {"plan": []}
+    assert sorted(run.call(run_check)["verified"]) == ["m1", "w1"]
+
+
+def test_hosts_without_changes_are_not_observed_again():
+    assert Run().plan()["run_plan"]["changes"]["verify"] == []
+
+
+def test_check_mode_expects_no_step():
+    run = Run(check_mode=True)
+    run.hosts["w1"]["workers_plan"] = {"actions": {"kubelet": "start"}}
+    assert run.plan()["run_plan"]["changes"]["start_nodes"] == ["w1"]
+    assert run.call(run_check)["verified"] == []
+
+
+def test_run_without_a_plan_fails():
+    assert "ended before it had a plan" in Run().call(run_check)["msg"]
+    assert Run().call(run_check, required=False)["verified"] == []
