@@ -12,6 +12,8 @@ ETCD ?=
 SCENARIO ?=
 # More arguments for the program that the target runs, such as ansible-playbook or pytest.
 ARGS ?=
+# The versions of ansible-core for the target playbook-tests: oldest, all, or a list such as "2.19 2.20".
+ANSIBLE ?= $(if $(QUORATE_TEST_SHORT),oldest,all)
 
 VENV ?= .venv
 # ansible-test and Molecule must find the programs of the virtual environment before those of pyenv.
@@ -41,6 +43,7 @@ CORE := $(filter-out $(LONG),$(SCENARIOS))
 
 .PHONY: cluster
 cluster: setup binaries ## build the cluster of INVENTORY in containers (default: inventories/lab)
+	@ansible-playbook --version | sed -n 1p
 	$(LAB) hosts --inventory "$(INVENTORY)"
 	ANSIBLE_STDOUT_CALLBACK=quorate.kubernetes.quiet ansible-playbook -i "$(INVENTORY)" site.yml $(ARGS)
 	lab/welcome.sh "$(INVENTORY)"
@@ -70,12 +73,16 @@ kubeconfig: ## print the path of the admin kubeconfig of INVENTORY (with make -s
 ##@ Tests
 
 .PHONY: test
-test: venv ## all checks and tests, except those that are marked as long
+test: newest-ansible venv ## all checks and tests, except those that are marked as long
 	@QUORATE_TEST_SHORT=yes tests/gate/all.sh $(CORE)
 
 .PHONY: test-all
-test-all: venv ## all checks and tests
+test-all: newest-ansible venv ## all checks and tests
 	@tests/gate/all.sh $(SCENARIOS)
+
+.PHONY: newest-ansible
+newest-ansible: ## say which ansible-core the tests use; with CI=true, fail if it is not the newest
+	@tests/gate/newest_ansible.sh
 
 .PHONY: lint
 lint: venv ## check style and types: ruff, mypy, yamllint, ansible-lint, changelog, documentation
@@ -84,6 +91,10 @@ lint: venv ## check style and types: ruff, mypy, yamllint, ansible-lint, changel
 .PHONY: unit
 unit: venv ## unit tests
 	@pytest tests/unit --numprocesses 2 $(ARGS)
+
+.PHONY: playbook-tests
+playbook-tests: ## the unit tests of playbooks with other versions of ansible-core: ANSIBLE=2.18 (default: all)
+	@tests/gate/with_ansible.sh "$(ANSIBLE)" tests/unit/playbooks --numprocesses 2 $(ARGS)
 
 # `make test` leaves the lab and the tests to the target lint, because pylint is slow.
 .PHONY: sanity
@@ -135,7 +146,7 @@ bench: venv ## compare the run time of a playbook with ansible -m ping, for the 
 ##@ Development
 
 .PHONY: venv
-venv: ## install the pinned Python packages into .venv (PYTHON=path selects the interpreter)
+venv: ## install the newest ansible-core and the pinned tools into .venv (PYTHON=path selects the interpreter)
 	@tests/gate/venv.sh "$(VENV)" requirements-dev.txt
 
 .PHONY: setup

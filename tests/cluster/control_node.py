@@ -6,13 +6,11 @@ import re
 import subprocess
 import sys
 import tarfile
-from importlib.metadata import distribution
 from pathlib import Path
-
-from packaging.requirements import Requirement
 
 from lab import paths
 
+from .environments import ansible_environment, install_collection
 from .lab_command import ROOT
 from .ssh import pipe_file, ssh_command
 
@@ -21,7 +19,9 @@ VIRTUAL_ENVIRONMENT = "/opt/ansible"
 INVENTORY = "/srv/inventory"
 HOSTS_FILE = "control.yml"
 COLLECTIONS = "/usr/share/ansible/collections/ansible_collections"
-PYTHON_VERSION = "{}.{}".format(*sys.version_info)
+# The Python of the host, and the newest ansible-core for it.
+PYTHON_VERSION, ANSIBLE_VERSION = "3.11", "2.19"
+PACKAGES = f"lib/python{PYTHON_VERSION}/site-packages"
 # The same script as pip creates.
 ANSIBLE_PLAYBOOK = f"#!{VIRTUAL_ENVIRONMENT}/bin/python\nfrom ansible.cli.playbook import main\nmain()\n"
 
@@ -31,7 +31,7 @@ def create(folder: Path, *, inventory: Path, programs: list[str]) -> None:
     hosts = folder / HOSTS_FILE
     hosts.write_text(f"all: {{hosts: {{control: {{ansible_host: {ADDRESS}}}}}}}\n", encoding="utf-8")
     _run_lab("hosts", f"--inventory={hosts}", "--fresh")
-    # The host uses the Python packages of this environment, so its Python version has to be the same.
+    # The host uses the Python packages of an environment on this machine, so its Python version has to be the same.
     assert f"Python {PYTHON_VERSION}." in run_command("python3 --version")
     run_command(f"python3 -m venv --without-pip {VIRTUAL_ENVIRONMENT}")
     program = folder / "ansible-playbook"
@@ -43,10 +43,7 @@ def create(folder: Path, *, inventory: Path, programs: list[str]) -> None:
     with tarfile.open(archive, "w", dereference=True) as tar:
         tar.add(program, f"{VIRTUAL_ENVIRONMENT}/bin/ansible-playbook")
         tar.add(configuration, "/etc/ansible/ansible.cfg")
-        for name in required_packages("ansible-core", "cryptography"):
-            for file in distribution(name).files or []:
-                if ".." not in file.parts and file.suffix != ".pyc":
-                    tar.add(file.locate(), f"{VIRTUAL_ENVIRONMENT}/lib/python{PYTHON_VERSION}/site-packages/{file}")
+        tar.add(ansible_environment(ANSIBLE_VERSION) / PACKAGES, f"{VIRTUAL_ENVIRONMENT}/{PACKAGES}")
         tar.add(install_collection(folder), COLLECTIONS)
         tar.add(inventory, INVENTORY)
         cache = paths.cache()
@@ -68,30 +65,6 @@ def _documented_configuration() -> str:
 
 def _run_lab(*words: str) -> None:
     subprocess.run([sys.executable, "-m", "lab", *words], cwd=ROOT, check=True, capture_output=True)
-
-
-def required_packages(*names: str) -> set[str]:
-    """Python packages and all their dependencies."""
-    found: set[str] = set()
-    queue = list(names)
-    while queue:
-        name = queue.pop()
-        if name not in found:
-            found.add(name)
-            requirements = [Requirement(text) for text in distribution(name).requires or []]
-            queue += [each.name for each in requirements if each.marker is None or each.marker.evaluate({"extra": ""})]
-    return found
-
-
-def install_collection(folder: Path) -> Path:
-    """Build the collection and install it below a folder."""
-    galaxy = [str(Path(sys.executable).with_name("ansible-galaxy")), "collection"]
-    subprocess.run([*galaxy, "build", "--output-path", str(folder)], cwd=ROOT, check=True, capture_output=True)
-    (built,) = folder.glob("*.tar.gz")
-    subprocess.run(
-        [*galaxy, "install", "--force", "--offline", "--collections-path", str(folder), str(built)], check=True, capture_output=True
-    )
-    return folder / "ansible_collections"
 
 
 def run_command(command: str) -> str:

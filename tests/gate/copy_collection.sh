@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # Copy all files that git does not ignore to .cache/tree/ansible_collections/quorate/kubernetes, and print that path.
 # ansible-test works only in such a directory, and does not accept a symbolic link.
+# usage: copy_collection.sh [OTHER_FOLDER]
 set -euo pipefail
 
 cd "$(dirname "$0")/../.."
-copy=$PWD/.cache/tree/ansible_collections/quorate/kubernetes
+copy=${1:-$PWD/.cache/tree/ansible_collections/quorate/kubernetes}
 rm -rf "$copy"
 mkdir -p "$copy"
 git ls-files -z --cached --others --exclude-standard |

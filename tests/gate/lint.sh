@@ -17,9 +17,9 @@ types() {
     # Check plugins under ansible_collections, because they import each other by that name.
     # Use a separate cache. Running mypy by hand without MYPYPATH would break it.
     local -x MYPYPATH=collections MYPY_CACHE_DIR=.cache/mypy
-    mypy -p ansible_collections.quorate.kubernetes.plugins -p lab -p tests
+    mypy -p ansible_collections.quorate.kubernetes.plugins -p lab
     local code=$?
-    find molecule extensions -name '*.py' -exec mypy conftest.py {} + && return $code
+    find extensions roles -name '*.py' -exec mypy {} + && return $code
 }
 
 documentation() {

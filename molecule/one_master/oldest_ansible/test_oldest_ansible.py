@@ -7,17 +7,16 @@ from __future__ import annotations
 
 import json
 import os
-import subprocess
 from collections.abc import Callable
 from pathlib import Path
 
 import pytest
 import yaml
 
+from tests.cluster.environments import ansible_environment
 from tests.cluster.lab_command import ROOT
 from tests.cluster.playbook import Run, assert_ok, assert_unchanged, run_playbook
 
-ENVIRONMENT = ROOT / ".cache/oldest"
 # With them, more templates are rendered.
 OPTIONS = "--extra-vars=" + json.dumps(
     {
@@ -34,11 +33,11 @@ OPTIONS = "--extra-vars=" + json.dumps(
 @pytest.fixture(scope="module")
 def run_oldest(inventory: Path) -> Callable[..., Run]:
     """A function that runs a playbook with the oldest ansible-core. The run has to succeed."""
-    subprocess.run(["tests/gate/venv.sh", ENVIRONMENT, "tests/gate/requirements-oldest.txt"], cwd=ROOT, check=True)
+    environment = ansible_environment("2.18")
 
     def run(name: str, *arguments: str) -> Run:
         with pytest.MonkeyPatch.context() as patch:
-            patch.setenv("PATH", str(ENVIRONMENT / "bin"), prepend=os.pathsep)
+            patch.setenv("PATH", str(environment / "bin"), prepend=os.pathsep)
             return assert_ok(run_playbook(name, *arguments, inventory=inventory))
 
     return run

@@ -1,0 +1,9 @@
+#!/bin/sh
+# Create a virtual environment with pytest and one version of ansible-core, such as 2.18. Print its path.
+# usage: ansible_environment.sh VERSION
+set -eu
+
+cd "$(dirname "$0")/../.."
+folder=$PWD/.cache/ansible/$1
+tests/gate/venv.sh "$folder" tests/gate/requirements-ansible.txt "$1" >&2
+echo "$folder"
