@@ -16,6 +16,7 @@ description:
   - With O(at_least), it fails if an API server is older than that. Use this before nodes are upgraded.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
+  - quorate.kubernetes._internal
 options:
   at_least:
     description:

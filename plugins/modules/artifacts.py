@@ -22,6 +22,7 @@ description:
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action
+  - quorate.kubernetes._internal
 attributes:
   check_mode:
     support: full

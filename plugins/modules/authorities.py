@@ -26,6 +26,7 @@ description:
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action
+  - quorate.kubernetes._internal
 options:
   pki_directory:
     description:

@@ -19,6 +19,7 @@ extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action
   - quorate.kubernetes._api
+  - quorate.kubernetes._internal
 attributes:
   diff_mode:
     support: none

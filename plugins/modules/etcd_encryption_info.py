@@ -16,6 +16,7 @@ description:
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
   - quorate.kubernetes._etcd
+  - quorate.kubernetes._internal
 seealso:
   - module: quorate.kubernetes.encrypted_objects
 """

@@ -20,6 +20,7 @@ extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action
   - quorate.kubernetes._api
+  - quorate.kubernetes._internal
 options:
   names:
     description:

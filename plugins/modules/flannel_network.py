@@ -17,6 +17,7 @@ description:
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._etcd
+  - quorate.kubernetes._internal
 options:
   config:
     description:

@@ -21,6 +21,7 @@ description:
   - The module does not check the cluster. First remove an etcd member with M(quorate.kubernetes.etcd_member).
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
+  - quorate.kubernetes._internal
 options:
   delete_data:
     description:

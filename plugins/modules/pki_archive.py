@@ -19,6 +19,7 @@ description:
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action
+  - quorate.kubernetes._internal
 attributes:
   idempotent:
     support: full

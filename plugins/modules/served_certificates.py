@@ -16,6 +16,7 @@ description:
   - The module fails if a program still sends another certificate after O(wait), or does not answer.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
+  - quorate.kubernetes._internal
 options:
   ports:
     description:

@@ -15,6 +15,7 @@ description:
   - The module does not start the service itself.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
+  - quorate.kubernetes._internal
 options:
   files:
     description:

@@ -3,11 +3,14 @@
 - roles/*/README.md: the table of variables, from meta/argument_specs.yml. The text above the table is written by hand.
 - docs/reference/variables.md and versions.md: the whole page.
 - docs/reference/ports.md and files.md: the tables of ports, metrics and units, from the component table.
+- docs/reference/modules.md: the tables of modules, from their documentation.
 - docs/security.md: the table of CIS checks, from tests/cluster/cis.py.
 """
 
 from __future__ import annotations
 
+import ast
+import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -85,7 +88,9 @@ def rendered(role: Path) -> str:
 
 
 def with_checks(text: str) -> str:
-    """Update the table of CIS checks."""
+    """Update the table of CIS checks, and their numbers in the text."""
+    passing = sum(check.deviation is None for check in cis.CHECKS)
+    text = re.sub(r"Of \d+ checks \d+ pass", f"Of {len(cis.CHECKS)} checks {passing} pass", text)
     before, _heading, after = text.partition(CHECKS)
     rows = [f"| {check.number} | {check.title} | {check.deviation.reason if check.deviation else 'pass'} |" for check in cis.CHECKS]
     return before + "\n".join([CHECKS, "| --- | --- | --- |", *rows]) + "\n\n" + after.partition("\n\n")[2]
@@ -154,6 +159,31 @@ def with_units(text: str) -> str:
     return with_table(text, UNITS, rows)
 
 
+MODULES = "| Module | What it does |"
+INTERNAL_MODULES = "| Internal module | Its step |"
+INTERNAL = "quorate.kubernetes._internal"
+
+
+def document(path: Path, name: str) -> Any:
+    """A documentation block of a plugin, without importing the plugin."""
+    for node in ast.parse(path.read_text(encoding="utf-8")).body:
+        if isinstance(node, ast.Assign) and [getattr(target, "id", "") for target in node.targets] == [name]:
+            return yaml.safe_load(ast.literal_eval(node.value))
+    return None
+
+
+def with_modules(text: str, modules: Iterable[Mapping[str, Any]]) -> str:
+    """Update the tables of modules, given their documentation. Deprecated modules are left out."""
+    tables: dict[str, list[str]] = {MODULES: [], INTERNAL_MODULES: []}
+    for module in modules:
+        if "deprecated" not in module:
+            heading = INTERNAL_MODULES if INTERNAL in module.get("extends_documentation_fragment", ()) else MODULES
+            tables[heading].append(f"| `{module['module']}` | {markdown(module['short_description'])} |")
+    for heading, lines in tables.items():
+        text = with_table(text, heading, lines)
+    return text
+
+
 def versions() -> str:
     """The page of default versions and download URLs."""
     releases = {line: _component_table.versions(line) for line in reversed(_component_table.KUBERNETES)}
@@ -199,12 +229,14 @@ def versions() -> str:
 def generated() -> dict[Path, str]:
     """The content of all generated pages, by path."""
     roles = sorted(path.parent.parent for path in (ROOT / "roles").glob("*/meta/argument_specs.yml"))
+    modules = [document(path, "DOCUMENTATION") for path in sorted(ROOT.glob("plugins/modules/[a-z]*.py"))]
     return {
         **{role / "README.md": rendered(role) for role in roles},
         REFERENCE / "variables.md": all_variables(roles),
         REFERENCE / "versions.md": versions(),
         REFERENCE / "ports.md": with_ports((REFERENCE / "ports.md").read_text(encoding="utf-8")),
         REFERENCE / "files.md": with_units((REFERENCE / "files.md").read_text(encoding="utf-8")),
+        REFERENCE / "modules.md": with_modules((REFERENCE / "modules.md").read_text(encoding="utf-8"), modules),
         SECURITY: with_checks(SECURITY.read_text(encoding="utf-8")),
     }
 

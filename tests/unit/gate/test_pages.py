@@ -56,3 +56,13 @@ def test_manual_text_of_a_page_is_kept(text: str, start: str) -> None:
     assert made.startswith(start)
     assert pages.page(made, role="etcd", specs=SPECS, defaults=DEFAULTS) == made
     assert "old" not in made
+
+
+def test_modules_are_listed_by_their_fragment() -> None:
+    modules: list[dict[str, object]] = [
+        {"module": "alone", "short_description": "Work alone"},
+        {"module": "step", "short_description": "Be a step", "extends_documentation_fragment": [pages.INTERNAL]},
+        {"module": "former", "short_description": "Be replaced", "deprecated": {"why": "Renamed."}},
+    ]
+    text = pages.with_modules(f"{pages.MODULES}\n| --- | --- |\n| `gone` | |\n\n{pages.INTERNAL_MODULES}\n| --- | --- |\n", modules)
+    assert [table.splitlines()[2:] for table in text.split("\n\n")] == [["| `alone` | Work alone |"], ["| `step` | Be a step |"]]
