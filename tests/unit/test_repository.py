@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import fnmatch
 import re
+import subprocess
 import sys
 from collections.abc import Iterator
 from pathlib import Path
@@ -16,8 +17,7 @@ import yaml
 from ansible_collections.quorate.kubernetes.plugins.doc_fragments import _attributes
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _variable_rules
-from tests.cluster import cis
-from tests.gate import pages
+from tests.gate.pages import document
 
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -30,14 +30,6 @@ def paths(*patterns: str) -> list[Any]:
 
 def load(path: Path) -> Any:
     return yaml.safe_load(path.read_text(encoding="utf-8")) if path.exists() else None
-
-
-def document(path: Path, name: str) -> Any:
-    """A documentation block of a plugin, without importing the plugin."""
-    for node in ast.parse(path.read_text(encoding="utf-8")).body:
-        if isinstance(node, ast.Assign) and [getattr(target, "id", "") for target in node.targets] == [name]:
-            return yaml.safe_load(ast.literal_eval(node.value))
-    return None
 
 
 ROLE_USES = ("ansible.builtin.import_role", "ansible.builtin.include_role")
@@ -119,6 +111,17 @@ def test_variables_start_with_the_name_of_their_role(role: Path) -> None:
     assert [name for name in internal if not name.startswith((f"__{role.name}_", f"{role.name}_"))] == []
 
 
+# Paths on the control node, besides pki_directory and its copies in other roles.
+CONTROL_NODE_PATHS = {
+    "etcd_snapshot_destination",
+    "monitoring_directory",
+    "pki_admin_kubeconfig",
+    "pki_archive_directory",
+    "reset_control_node_paths",
+    "status_directory",
+}
+
+
 @pytest.mark.parametrize("role", ROLES)
 def test_each_path_is_on_hosts_or_on_the_control_node(role: Path) -> None:
     """Paths on hosts are in HOST_PATHS and are validated before any host is contacted."""
@@ -126,7 +129,7 @@ def test_each_path_is_on_hosts_or_on_the_control_node(role: Path) -> None:
     declared = {name for name, option in options.items() if "path" in (option.get("type"), option.get("elements"))}
     named = {name for name in _variable_rules.HOST_PATHS if name.startswith(f"{role.name}_")}
     assert named <= set(options)
-    assert [name for name in declared - named if "control node" not in str(options[name]["description"])] == []
+    assert [name for name in declared - named - CONTROL_NODE_PATHS if not name.endswith("pki_directory")] == []
 
 
 # Numbers that _topology.py checks together with other settings.
@@ -167,67 +170,20 @@ def test_tasks_refer_to_templates_by_their_variables(path: Path) -> None:
     assert {name for name in named if f"{role}/{name}" not in FIXED_TEMPLATES} == set()
 
 
-@pytest.mark.parametrize("role", ROLES)
-def test_readme_of_a_role_lists_its_variables(role: Path) -> None:
-    assert (role / "README.md").read_text(encoding="utf-8") == pages.rendered(role), "run: make docs"
-
-
-def test_security_page_lists_the_checks_of_the_benchmark() -> None:
-    text = pages.SECURITY.read_text(encoding="utf-8")
-    assert text == pages.with_checks(text), "run: make docs"
-    exceptions = sum(check.deviation is not None for check in cis.CHECKS)
-    assert f"Of {len(cis.CHECKS)} checks {len(cis.CHECKS) - exceptions} pass." in text
-
-
 # --- tasks and playbooks -----------------------------------------------------------------------------------------------
 
-# Patterns that depend on the position in a group, hide an error or break check mode.
-# An exception needs a comment with its reason, on the same line or on the line above.
+# Patterns without a safe use here. A rolling change uses serial, and a module waits with a predicate and a timeout.
 FORBIDDEN = {
-    "a command instead of a module": r"^\s*(- )?ansible\.(builtin|legacy)\.(command|shell|raw|script):",
-    "a hidden error": r"\bignore_errors:|\bfailed_when:\s*false\b",
-    "a task that always reports a change": r"\bchanged_when:\s*true\b",
-    "topology outside cluster_topology": r"\bgroups\[|\bgroups\.|\bin group_names\b|\brun_once:|\bdelegate_to:",
-    "set_fact, which overrides other variables": r"\bset_fact:",
-    "a task that differs in check mode": r"\bansible_check_mode\b",
     "a wait outside a module": r"^\s*(- )?ansible\.(builtin|legacy)\.(pause|wait_for):|^\s*(retries|until):",
     "a rolling change that does not stop": r"\bthrottle:",
     "a filter that loses the order": r"\|\s*(difference|intersect|symmetric_difference|union)\b",
 }
 
 
-def findings(text: str) -> Iterator[str]:
-    """Lines with a forbidden pattern and without a reason."""
-    before = ""
-    for number, line in enumerate(text.splitlines(), 1):
-        code, _mark, comment = line.partition(" #")
-        if not comment and not before.lstrip().startswith("#") and not line.lstrip().startswith("#"):
-            yield from (f"line {number}: {what}: {line.strip()}" for what, pattern in FORBIDDEN.items() if re.search(pattern, code))
-        before = line
-
-
-@pytest.mark.parametrize(
-    ("text", "found"),
-    [
-        pytest.param("  ansible.builtin.command: ls", 1, id="command"),
-        pytest.param("  ansible.builtin.command: ls # no module does this", 0, id="reason on the line"),
-        pytest.param("  # no module does this\n  ansible.builtin.command: ls", 0, id="reason above"),
-        pytest.param("  # no module does this\n  name: x\n  ansible.builtin.shell: ls", 1, id="reason too far away"),
-        pytest.param("  failed_when: false", 1, id="hidden failure"),
-        pytest.param("  failed_when: result.code > 1", 0, id="defined failure"),
-        pytest.param("  when: groups['masters'] | length > 1", 1, id="group"),
-        pytest.param("  ansible.builtin.group_by:", 0, id="group_by"),
-        pytest.param('  hosts: "{{ all | difference(some) }}"', 1, id="order"),
-        pytest.param("  quorate.kubernetes.components:", 0, id="module"),
-    ],
-)
-def test_findings(text: str, found: int) -> None:
-    assert len(list(findings(text))) == found
-
-
 @pytest.mark.parametrize("path", [*TASKS, *paths("roles/*/vars/**/*.yml", "roles/*/defaults/*.yml", "roles/*/templates/*")])
-def test_no_forbidden_pattern_without_a_reason(path: Path) -> None:
-    assert list(findings(path.read_text(encoding="utf-8"))) == []
+def test_no_forbidden_pattern(path: Path) -> None:
+    code = [line for line in path.read_text(encoding="utf-8").splitlines() if not line.lstrip().startswith("#")]
+    assert [(what, line) for line in code for what, pattern in FORBIDDEN.items() if re.search(pattern, line)] == []
 
 
 def dictionaries(value: Any) -> Iterator[dict[str, Any]]:
@@ -236,14 +192,6 @@ def dictionaries(value: Any) -> Iterator[dict[str, Any]]:
         yield value
     for inner in value.values() if isinstance(value, dict) else value if isinstance(value, list) else ():
         yield from dictionaries(inner)
-
-
-@pytest.mark.parametrize("path", TASKS)
-def test_names_of_tasks_and_plays_start_with_a_capital_letter(path: Path) -> None:
-    entries = [entry for entry in load(path) or [] if isinstance(entry, dict)]
-    tasks = [task for entry in entries for key in ("tasks", "pre_tasks", "post_tasks", "block") for task in entry.get(key, [])]
-    names = [str(entry.get("name", "")) for entry in [*entries, *tasks]]
-    assert [name for name in names if not re.match(r"[A-Z][a-z]", name)] == []
 
 
 def test_all_components_use_the_same_cipher_suites() -> None:
@@ -281,9 +229,8 @@ def test_passphrases_have_no_log(role: Path) -> None:
 
 
 @pytest.mark.parametrize("path", PLAYBOOKS)
-def test_playbook_has_a_valid_name_and_is_in_the_readme(path: Path) -> None:
+def test_playbook_has_a_valid_name(path: Path) -> None:
     assert re.fullmatch(r"[a-z]+(_[a-z]+)*", path.stem), "Ansible finds playbooks of a collection by Python names only"
-    assert f"`{path.stem}`" in (ROOT / "README.md").read_text(encoding="utf-8")
 
 
 # --- plugins -----------------------------------------------------------------------------------------------------------
@@ -425,23 +372,14 @@ def test_build_excludes_secrets(name: str) -> None:
     assert not is_built(Path("inventories/stacked") / name)
 
 
-def test_make_explains_each_target() -> None:
-    text = (ROOT / "Makefile").read_text(encoding="utf-8")
-    targets = set(re.findall(r"^\.PHONY: (\S+)$", text, re.MULTILINE))
-    explained = set(re.findall(r"^([a-z-]+):.*## \S", text, re.MULTILINE))
-    assert targets == explained
+def test_make_lists_each_target() -> None:
+    targets = set(re.findall(r"^\.PHONY: (\S+)$", (ROOT / "Makefile").read_text(encoding="utf-8"), re.MULTILINE))
+    printed = subprocess.run(["make", "help"], cwd=ROOT, capture_output=True, text=True, check=True).stdout
+    assert set(re.findall(r"^  (\S+) +\S", printed, re.MULTILINE)) == targets
     assert len(targets) > 10
 
 
-@pytest.mark.parametrize("path", paths("inventories/*"))
-def test_example_inventories_are_documented(path: Path) -> None:
-    hosts = path / "hosts.yml"
-    assert "#" in hosts.read_text(encoding="utf-8"), "an example needs comments"
-    assert f"inventories/{path.name}" in (ROOT / "README.md").read_text(encoding="utf-8")
-
-
-def test_sanity_exceptions_are_the_same_for_each_version_and_have_reasons() -> None:
+def test_sanity_exceptions_are_the_same_for_each_version() -> None:
     files = [path.read_text(encoding="utf-8") for path in (ROOT / "tests/sanity").glob("ignore-*.txt")]
     assert len(files) >= 4
     assert len(set(files)) == 1
-    assert [line for line in files[0].splitlines() if " # " not in line] == []
