@@ -18,6 +18,7 @@ description:
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
   - quorate.kubernetes._attributes.action
+  - quorate.kubernetes._internal
 options:
   compared:
     description:
