@@ -14,11 +14,10 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _healing_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _replacement
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record, _replacement
 
 # Ansible does not read files as inventory whose name starts with a dot.
 MEMORY = ".quorate-watch.json"

@@ -8,8 +8,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _expulsion
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _exposure
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _authorization, _expulsion_report
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
 
@@ -31,18 +32,20 @@ class ActionModule(_api.ApiAction):
         result.update(self.poll(sent, task_vars=task_vars, timeout=timeout, merge=lambda _before, now: now))
         if result.get("failed"):
             return result
-        exposed = _expulsion.ExposedSecrets(tuple(result.get("service_accounts") or ()), tuple(result.get("secrets") or ()))
+        exposed = _exposure.ExposedSecrets(tuple(result.get("service_accounts") or ()), tuple(result.get("secrets") or ()))
         topology = task_vars.get("cluster_topology") or {}
         unreachable_masters = [name for name in topology.get("masters") or () if name not in arguments["servers"]]
         return {
             **result,
-            "report": _expulsion.report(names, kinds=_kinds(names, topology), exposed=exposed, unreachable_masters=unreachable_masters),
+            "report": _expulsion_report.report(
+                names, kinds=_kinds(names, topology), exposed=exposed, unreachable_masters=unreachable_masters
+            ),
         }
 
 
 def _users(names: Sequence[str], store: _authority.AuthorityStore) -> list[dict[str, str]]:
     """A new certificate for each user that the nodes may have a certificate of."""
-    groups = {_expulsion.FORMER_USER: "", **{user: group for name in names for user, group in _expulsion.users(name).items()}}
+    groups = {_authorization.FORMER_USER: "", **{user: group for name in names for user, group in _authorization.users(name).items()}}
     found = []
     for user, group in groups.items():
         pair = store.issue(authority="kubernetes", common_name=user, organizations=[group] if group else [], minutes=_api.IDENTITY_MINUTES)

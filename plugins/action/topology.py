@@ -17,11 +17,10 @@ from ansible import constants
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _expulsion, _record
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, merge, render
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _run_lock, _setting_checks, _templates
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _replacement
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion, _record, _replacement
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS, Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._topology import problems, topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variables import Declared, check, declared

@@ -39,11 +39,11 @@ _value:
 from collections.abc import Callable, Collection
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _expulsion
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _authorization
 
 
 def authorization_config(_input: Collection[str], *, unreachable: str) -> dict[str, Any]:
-    return _expulsion.authorization([str(name) for name in _input], unreachable=unreachable)
+    return _authorization.authorization([str(name) for name in _input], unreachable=unreachable)
 
 
 class FilterModule:

@@ -48,13 +48,17 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings
-
 
 def kubeconfig(_input: str, *, user: str, directory: str, authority: str = "/etc/kubernetes/pki/ca.crt") -> dict[str, Any]:
-    return _settings.kubeconfig(
-        server=_input, authority=authority, certificate=f"{directory}/client.crt", key=f"{directory}/client.key", user=user
-    )
+    """A kubeconfig that refers to certificate files. It holds no secrets, and clients load renewed files."""
+    return {
+        "apiVersion": "v1",
+        "kind": "Config",
+        "clusters": [{"name": "default", "cluster": {"server": _input, "certificate-authority": authority}}],
+        "users": [{"name": user, "user": {"client-certificate": f"{directory}/client.crt", "client-key": f"{directory}/client.key"}}],
+        "contexts": [{"name": "default", "context": {"cluster": "default", "user": user}}],
+        "current-context": "default",
+    }
 
 
 class FilterModule:

@@ -35,13 +35,13 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _toml
 
 
 def to_toml(_input: Mapping[str, Any]) -> str:
     if not isinstance(_input, Mapping):
         raise AnsibleFilterError(f"to_toml takes a mapping, not {type(_input).__name__}.")
-    return _settings.to_toml(_input)
+    return _toml.to_toml(_input)
 
 
 class FilterModule:

@@ -40,15 +40,15 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _unit_arguments
 
 
 def unit_arguments(_input: Mapping[str, Any]) -> str:
     if not isinstance(_input, Mapping):
         raise AnsibleFilterError(f"unit_arguments takes a mapping of flags, not {type(_input).__name__}.")
     try:
-        return _settings.unit_arguments(_input)
-    except _settings.SettingsError as error:
+        return _unit_arguments.unit_arguments(_input)
+    except _unit_arguments.FlagError as error:
         raise AnsibleFilterError(str(error)) from error
 
 

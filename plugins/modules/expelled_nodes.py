@@ -115,8 +115,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _expulsion
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _drain_apply
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _drain_apply, _exposure
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,
@@ -209,7 +208,7 @@ class ExpelledNodes:
 
     def exposed(self) -> dict[str, list[str]]:
         """Service accounts and Secrets of the pods."""
-        return {name: list(names) for name, names in dataclasses.asdict(_expulsion.exposed_by(self._pods)).items()}
+        return {name: list(names) for name, names in dataclasses.asdict(_exposure.exposed_by(self._pods)).items()}
 
 
 def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:

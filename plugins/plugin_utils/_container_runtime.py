@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _toml
 
 CONTAINERD, CRIO, DOCKER = "containerd", "crio", "docker"
 
@@ -70,14 +71,14 @@ def _registry_files(runtime: str, registries: Mapping[str, Any]) -> list[dict[st
     if runtime == CONTAINERD:
         for name, given in registries.items():
             if given.get("mirrors") or given.get("ca"):
-                found.append(_file(f"{CERTIFICATES[runtime]}/{name}/hosts.toml", _settings.to_toml(_hosts(name, registries))))
+                found.append(_file(f"{CERTIFICATES[runtime]}/{name}/hosts.toml", _toml.to_toml(_hosts(name, registries))))
     elif runtime == CRIO:
         mirrored = [
             {"location": name, "mirror": [_location(mirror) for mirror in given["mirrors"]]}
             for name, given in registries.items()
             if given.get("mirrors")
         ]
-        found.append(_file(CRIO_REGISTRIES, _settings.to_toml({"unqualified-search-registries": [DOCKER_HUB], "registry": mirrored})))
+        found.append(_file(CRIO_REGISTRIES, _toml.to_toml({"unqualified-search-registries": [DOCKER_HUB], "registry": mirrored})))
     return found
 
 
@@ -121,7 +122,7 @@ def _login_files(runtime: str, logins: Mapping[str, tuple[str, str]]) -> list[di
         # containerd looks a login up by the name of the server, and reads this file only when it starts.
         servers = {"registry-1.docker.io" if name == DOCKER_HUB else name: login for name, login in logins.items()}
         configs = {name: {"auth": {"username": user, "password": password}} for name, (user, password) in servers.items()}
-        text = _settings.to_toml({"version": 3, "plugins": {"io.containerd.cri.v1.images": {"registry": {"configs": configs}}}})
+        text = _toml.to_toml({"version": 3, "plugins": {"io.containerd.cri.v1.images": {"registry": {"configs": configs}}}})
         return [{"path": CONTAINERD_LOGINS, "secret": text, "mode": "0600"}]
     auths = {name: {"auth": base64.b64encode(f"{user}:{password}".encode()).decode()} for name, (user, password) in logins.items()}
     return [{"path": CRIO_LOGINS, "secret": json.dumps({"auths": auths}), "mode": "0600", "restart": False}]

@@ -282,6 +282,24 @@ def test_code_on_hosts_needs_only_python_3_9_and_its_standard_library(path: Path
     assert {name for name in imported if name.split(".")[0] not in known} == set()
 
 
+def imported_utilities(path: Path) -> set[Path]:
+    """The files of module_utils that a file imports."""
+    imports = [node for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))) if isinstance(node, ast.ImportFrom)]
+    names = {name for node in imports for name in (node.module or "", *(f"{node.module}.{alias.name}" for alias in node.names))}
+    files = {ROOT.joinpath(*name.split(".")[3:]).with_suffix(".py") for name in names if ".plugins.module_utils." in name}
+    return {file for file in files if file.is_file()}
+
+
+def test_module_utils_has_only_what_modules_import() -> None:
+    """All other code belongs into plugin_utils, where it need not run with Python 3.9."""
+    reached: set[Path] = set()
+    found = set(ROOT.glob("plugins/modules/*.py"))
+    while found:
+        reached |= found
+        found = {utility for path in found for utility in imported_utilities(path)} - reached
+    assert set(ROOT.glob("plugins/module_utils/**/_[a-z]*.py")) - reached == set()
+
+
 @pytest.mark.parametrize("path", MODULES)
 def test_modules_do_not_use_ansible_module(path: Path) -> None:
     """Modules must use HostModule, which leaves no copy of the arguments on the host."""

@@ -12,7 +12,6 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _expulsion
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
     address,
     address_problem,
@@ -23,7 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
     taint_problem,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts, show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _replacement
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion, _replacement
 
 GROUPS = ("masters", "workers", "etcd", "etcd_spares")
 # Groups that the playbook remove creates: hosts to remove completely, and hosts to remove only from etcd.

@@ -27,8 +27,8 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import ExtendedKeyUsageOID
 
 from ansible_collections.quorate.kubernetes.lab import paths as lab_paths
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _expulsion
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _authorization
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 from tests import certificates
 from tests.cluster.api import Api
@@ -274,7 +274,7 @@ def authorization_file(folder: Path, *, expelled: tuple[str, ...] = ()) -> Path:
     variables = yaml.safe_load((ROOT / "roles/masters/vars/main/policies.yml").read_text(encoding="utf-8"))
     unreachable.write_text(yaml.safe_dump(variables["__masters_unreachable"]), encoding="utf-8")
     new = folder / "authorization.new"
-    new.write_text(yaml.safe_dump(_expulsion.authorization(expelled, unreachable=str(unreachable))), encoding="utf-8")
+    new.write_text(yaml.safe_dump(_authorization.authorization(expelled, unreachable=str(unreachable))), encoding="utf-8")
     return new.replace(path)
 
 

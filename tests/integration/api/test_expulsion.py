@@ -11,8 +11,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _expulsion
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _authorization
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
 from . import harness
@@ -65,11 +65,11 @@ def test_only_the_expelled_host_is_refused(cluster: harness.Cluster, expelled: f
     assert expelled < 5
     assert reloads(cluster).get("failure", 0) == 0
     assert reloads(cluster)["success"] >= 1
-    refused = {**_expulsion.users("x2"), _expulsion.FORMER_USER: ""}
+    refused = {**_authorization.users("x2"), _authorization.FORMER_USER: ""}
     for user, group in refused.items():
         refused_client = client(cluster, user, group)
         assert {path: status(refused_client, path) for path in PATHS} == dict.fromkeys(PATHS, 500), user
-    for user, group in _expulsion.users("x1").items():
+    for user, group in _authorization.users("x1").items():
         assert status(client(cluster, user, group)) == 200, user
     assert status(client(cluster, "x2")) == 200, "a user with the same name as the host was refused"
 

@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _unit_arguments
 
 from .harness import HOST_FACTS, Host, Server, components
 
@@ -320,7 +320,7 @@ def test_systemd_passes_flags_unchanged(host: Host, server: Server) -> None:
     }
     definition = server.definition()
     command = next(line for line in definition["unit"].splitlines() if line.startswith("ExecStart="))
-    definition["unit"] = definition["unit"].replace(command, f"{command} \\\n{_settings.unit_arguments(flags)}")
+    definition["unit"] = definition["unit"].replace(command, f"{command} \\\n{_unit_arguments.unit_arguments(flags)}")
     host.apply(definition)
     (pid,) = host.unit(server.name, "MainPID")
     words = host.ssh(f"cat /proc/{pid}/cmdline").split("\0")

@@ -1,4 +1,4 @@
-"""The filters by their names in Ansible. Tests of module_utils cover their logic."""
+"""The filters by their names in Ansible. Tests of the utilities cover their logic."""
 
 from __future__ import annotations
 
@@ -71,6 +71,16 @@ def test_value(name: str, value: Any, arguments: list[Any], options: Mapping[str
 def test_invalid_arguments_are_an_error(name: str, value: Any, arguments: list[Any], message: str) -> None:
     with pytest.raises(AnsibleFilterError, match=message):
         filter_of(name)(value, *arguments)
+
+
+def test_kubeconfig_refers_to_files_and_embeds_none() -> None:
+    config = filter_of("kubeconfig")("https://x:1", authority="/ca.crt", directory="/c", user="kubelet")
+    assert config["clusters"] == [{"name": "default", "cluster": {"server": "https://x:1", "certificate-authority": "/ca.crt"}}]
+    assert config["users"] == [{"name": "kubelet", "user": {"client-certificate": "/c/client.crt", "client-key": "/c/client.key"}}]
+    (context,) = config["contexts"]
+    assert config["current-context"] == context["name"]
+    assert context["context"] == {"cluster": "default", "user": "kubelet"}
+    assert "data" not in str(config)
 
 
 def test_kubeconfig() -> None:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory._record import RecordError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _replacement
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory, inventory_problems
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._record import RecordError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._replacement import Replacement
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._topology import topology
 

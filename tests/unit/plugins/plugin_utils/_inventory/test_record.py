@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._inventory import _record
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
 
 PATTERN = re.compile(r"(\w+) is (\w+)")
 

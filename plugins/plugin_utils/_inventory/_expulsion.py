@@ -1,0 +1,73 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the record of expelled hosts, whose keys an attacker may have.
+
+Kubernetes cannot revoke a certificate. So API servers refuse the users of an expelled host until its certificates have expired. A file beside the
+inventory records when that is.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+import time
+from collections.abc import Collection, Iterable, Iterator
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
+
+FILE = "expelled_hosts.txt"
+LINE = re.compile(r"(\S+) expelled at (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ), its certificates end by (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)")
+
+DAY = 86400.0
+SHORTEST_DAYS = 365
+"""Minimum lifetime to assume for a certificate, in days. An older certificate may have the default lifetime, even if pki_certificate_days is shorter now."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Expulsion:
+    """An expelled host, the time of its expulsion, and the time when its last certificate expires (UTC)."""
+
+    host: str
+    time: str
+    end: str
+
+    def __str__(self) -> str:
+        return f"{self.host} expelled at {self.time}, its certificates end by {self.end}"
+
+
+def stamp(moment: float) -> str:
+    """A time in the format of the file. Such texts sort by time."""
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(moment))
+
+
+def expelled(host: str, *, now: float, days: int) -> Expulsion:
+    """The entry for a host that is expelled now, and whose certificates are valid for a number of days."""
+    return Expulsion(host, stamp(now), stamp(now + max(days, SHORTEST_DAYS) * DAY))
+
+
+def parse(text: str) -> list[Expulsion]:
+    """Parse the file of expelled hosts."""
+    example = str(Expulsion("HOST", "2026-11-21T12:00:00Z", "2027-11-21T12:00:00Z"))
+    return [Expulsion(*groups) for groups in _record.parse(text, LINE, file=FILE, example=example)]
+
+
+def render(expulsions: Iterable[Expulsion]) -> str:
+    return "".join(f"{one}\n" for one in expulsions)
+
+
+def unexpired(expulsions: Iterable[Expulsion], *, now: float) -> list[Expulsion]:
+    """Expulsions whose certificates may still be valid."""
+    return [one for one in expulsions if one.end > stamp(now)]
+
+
+def problems(hosts: Collection[str], expulsions: Iterable[Expulsion]) -> Iterator[Problem]:
+    """Report hosts of the inventory that API servers would refuse."""
+    for one in expulsions:
+        if one.host in hosts:
+            yield Problem(
+                hosts=(one.host,),
+                what=f"it was expelled on {one.time[:10]}, and the API servers refuse its name until its certificates have ended, by {one.end[:10]}",
+                remedy=f"Take it out of the inventory. Give a new machine another name. Once the authorities were replaced, remove the line from {FILE}",
+            )

@@ -1,0 +1,66 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: tells the user what to do after hosts were expelled."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._exposure import ExposedSecrets
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._expulsion import FILE
+
+
+def to_rotate(kinds: Collection[str], exposed: ExposedSecrets) -> list[str]:
+    """Keys and Secrets to rotate because hosts of these kinds had them, and what each gives access to until then."""
+    lines = []
+    if "master" in kinds:
+        lines += [
+            "the key that signs tokens (pki/service_account): it makes tokens of any service account",
+            "the keys that encrypt Secrets (pki/encryption): they open all Secrets in a snapshot of etcd",
+            "the authorities kubernetes and front_proxy: certificates of the control plane open the API and every kubelet, and cannot be refused",
+        ]
+    if "master" in kinds or "etcd" in kinds:
+        return [
+            *lines,
+            "the authority etcd: its client certificates read and write everything in etcd, and cannot be refused",
+            "all Secrets of the cluster",
+        ]
+    if exposed.secrets:
+        lines += [
+            f"these Secrets, which its pods could read: {', '.join(exposed.secrets)}",
+            "tokens in Secrets of the type kubernetes.io/service-account-token: each is valid until its Secret is deleted",
+        ]
+    return lines
+
+
+def report(hosts: Collection[str], *, kinds: Collection[str], exposed: ExposedSecrets, unreachable_masters: Collection[str]) -> list[str]:
+    """Instructions for the user after hosts were expelled.
+
+    Args:
+        hosts: names of the expelled hosts.
+        kinds: their kinds, such as C(master) or C(worker).
+        exposed: what their pods could read.
+        unreachable_masters: masters that did not answer, so that their API servers do not refuse the hosts yet.
+    """
+    names, rotate = ", ".join(hosts), to_rotate(kinds, exposed)
+    lines = [
+        f"Switch off {names}, and do not use the disks again. If you cannot switch off a host, block it in the network.",
+        f"The API servers refuse {names} until all certificates have ended. {FILE} beside the inventory says so: keep that file with the inventory.",
+    ]
+    if unreachable_masters:
+        lines.append(
+            f"{', '.join(unreachable_masters)} did not answer, so the API server there still lets {names} in. Run the playbook site as soon as it is back."
+        )
+    if rotate:
+        lines += [f"Rotate what {names} had:", *(f"- {line}" for line in rotate)]
+    else:
+        lines.append(
+            f"The API knows of no Secrets that pods on {names} had. If an earlier run deleted its pods, the report of that run names them."
+        )
+    if {"master", "etcd"} & {*kinds}:
+        lines.append(
+            "Run the playbooks rotate_ca and rotate_keys. Until then, an attacker who has the CAs and keys controls the cluster: see "
+            "docs/howto/compromised-host.md."
+        )
+    return lines

@@ -1,0 +1,45 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: formats the flags of a program for its systemd unit."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+
+class FlagError(Exception):
+    """A flag cannot be written to a unit."""
+
+
+def scalar(value: Any) -> str:
+    """Format the value of a flag: true and false in lower case, lists joined by commas, mappings as a=b."""
+    if isinstance(value, bool):
+        return str(value).lower()
+    if isinstance(value, Mapping):
+        return ",".join(f"{name}={scalar(entry)}" for name, entry in value.items())
+    if isinstance(value, Iterable) and not isinstance(value, str):
+        return ",".join(scalar(entry) for entry in value)
+    return str(value)
+
+
+def unit_arguments(flags: Mapping[str, Any]) -> str:
+    """Format flags as continuation lines of ExecStart in a systemd unit, sorted by name. Flags without a value are left out."""
+    lines = []
+    for name in sorted(flags, key=str):
+        value = "" if flags[name] is None else scalar(flags[name])
+        if not value:
+            continue
+        argument = f"--{name}={value}"
+        if re.search(r"[\x00-\x1f\x7f]", argument):
+            raise FlagError(f"The flag {name} contains a line break or another control character: {argument!r}.")
+        lines.append("  " + _quoted(argument))
+    return " \\\n".join(lines)
+
+
+def _quoted(argument: str) -> str:
+    """Escape an argument so that systemd passes it on unchanged (systemd.service, section "Command lines")."""
+    escaped = argument.replace("\\", "\\\\").replace('"', '\\"').replace("%", "%%").replace("$", "$$")
+    return f'"{escaped}"' if re.search(r"""[\s"'\\;]""", argument) else escaped
