@@ -48,6 +48,16 @@ action_groups:
     - timer
     - topology
 plugin_routing:
+  callback:
+    light_forks:
+      deprecation:
+        removal_version: 2.0.0
+        warning_text: It has no effect. Remove it from callbacks_enabled in ansible.cfg.
+  vars:
+    light_start:
+      deprecation:
+        removal_version: 2.0.0
+        warning_text: It has no effect. Remove it from vars_plugins_enabled in ansible.cfg.
   modules:
     # Every module runs on a host through the class HostAction.
     api_servers_info: {action_plugin: quorate.kubernetes.host_module}

@@ -14,10 +14,8 @@ ansible:
   env: &environment
     ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
     # count_executions records how many modules each run executed on each host. Tests read the file.
-    ANSIBLE_CALLBACKS_ENABLED: quorate.kubernetes.light_forks,quorate.kubernetes.progress,quorate.kubernetes.count_executions
+    ANSIBLE_CALLBACKS_ENABLED: quorate.kubernetes.progress,quorate.kubernetes.count_executions
     QUORATE_EXECUTIONS_PATH: ${MOLECULE_EPHEMERAL_DIRECTORY}/executions.jsonl
-    # The hosts share the processors of one machine. This option of light_forks saves them work.
-    QUORATE_SEND_BYTECODE: "true"
     # The callback record_run records the output at -vvv and the processes of each run. Each scenario ends with a search for secrets in them.
     ANSIBLE_CALLBACK_PLUGINS: ${MOLECULE_PROJECT_DIRECTORY}/tests/cluster/callback
     QUORATE_RECORDS_PATH: ${MOLECULE_EPHEMERAL_DIRECTORY}/records

@@ -13,9 +13,3 @@ scenario:
 verifier:
   # The shared tests need many processes at once, which is too much for a processor that QEMU emulates.
   additional_files_or_dirs: []
-  env:
-    QUORATE_SEND_BYTECODE: "false"
-# With the default, as in production.
-ansible:
-  env:
-    QUORATE_SEND_BYTECODE: "false"

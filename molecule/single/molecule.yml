@@ -12,7 +12,3 @@ scenario:
     - verify after_reset
     - verify ../shared/secrets
     - destroy
-# With the default, unlike most scenarios.
-ansible:
-  env:
-    QUORATE_SEND_BYTECODE: "false"

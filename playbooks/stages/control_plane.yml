@@ -31,6 +31,8 @@
   any_errors_fatal: true
   tasks:
     - name: Restart the API server, or report why it failed
+      vars:
+        __fail_on_lost_connection: true
       block:
         - name: Restart the API server
           ansible.builtin.include_role:
@@ -50,6 +52,8 @@
   any_errors_fatal: true
   tasks:
     - name: Restart the controllers, or report why it failed
+      vars:
+        __fail_on_lost_connection: true
       block:
         - name: Restart the controllers
           ansible.builtin.include_role:
@@ -70,6 +74,8 @@
   any_errors_fatal: true
   tasks:
     - name: Restart the leading controllers, or report why it failed
+      vars:
+        __fail_on_lost_connection: true
       block:
         - name: Restart the leading controllers
           ansible.builtin.include_role:

@@ -54,6 +54,8 @@
   any_errors_fatal: true
   tasks:
     - name: Restart the member, or report why it failed
+      vars:
+        __fail_on_lost_connection: true
       block:
         - name: Run the hook before_host
           ansible.builtin.include_role:

@@ -53,6 +53,8 @@
         tasks_from: stop_after_failures
   tasks:
     - name: Restart the node, or record that it failed
+      vars:
+        __fail_on_lost_connection: true
       block:
         - name: Run the hook before_host
           ansible.builtin.include_role:

@@ -5,6 +5,8 @@
   gather_facts: false
   tasks:
     - name: Uncordon the node, or record that it failed
+      vars:
+        __fail_on_lost_connection: true
       block:
         - name: Uncordon the node
           ansible.builtin.include_role:

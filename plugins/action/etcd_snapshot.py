@@ -10,7 +10,6 @@ import shlex
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible.inventory.manager import IGNORED
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action, _snapshots
@@ -24,7 +23,7 @@ class ActionModule(_host_action.HostAction):
         result: dict[str, Any] = super().run(tmp, task_vars)
         arguments = dict(self._task.args)
         folder, keep = str(arguments.pop("destination", None) or ""), int(arguments.pop("destination_keep", None) or 0)
-        if folder and _snapshots.is_read_as_inventory(folder, sources=task_vars.get("ansible_inventory_sources") or [], ignored=IGNORED):
+        if folder and _snapshots.is_read_as_inventory(folder, sources=task_vars.get("ansible_inventory_sources") or []):
             return {**result, "failed": True, "msg": _inventory_folder_error(folder)}
         fetches = bool(folder) and not self._task.check_mode
         if fetches and self._connection.become:

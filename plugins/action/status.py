@@ -13,12 +13,10 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible import constants
-from ansible.inventory.manager import IGNORED
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _groups, _snapshots
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _plan as _pki_plan
@@ -40,7 +38,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "wait": {"type": "float", "default": 0},
 }
 
-COLOURS = {BROKEN: constants.COLOR_ERROR, WARNING: constants.COLOR_WARN, HEALTHY: constants.COLOR_OK}
+COLOURS = {BROKEN: _ansible.setting("COLOR_ERROR"), WARNING: _ansible.setting("COLOR_WARN"), HEALTHY: _ansible.setting("COLOR_OK")}
 
 WAITING = "status_waiting"
 """Group that the host of this task joins if the run waits."""
@@ -87,8 +85,7 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
     """The facts that the tasks of the role status have registered, and those of the control node."""
     topology, hostvars = plain(task_vars["cluster_topology"]), task_vars["hostvars"]
     names = [name for name in task_vars["ansible_play_hosts_all"] if name in topology["hosts"]]
-    # Read the raw variables. Templating all variables of a host takes 40 ms.
-    variables = {name: getattr(hostvars, "raw_get", hostvars.get)(name) for name in names}
+    variables = {name: _ansible.raw_variables(hostvars, name) for name in names}
     cluster = _registered(variables, "status_cluster")
     store = _authority.AuthorityStore(arguments["pki_directory"])
     issuers = {name: store.issuer(name) for name in _pki_model.AUTHORITIES}
@@ -134,7 +131,7 @@ def _write(report: Mapping[str, Any], directory: str, *, sources: Sequence[str])
     """Write the files. Return why they were not written, or an empty text."""
     if not directory:
         return ""
-    if _snapshots.is_read_as_inventory(directory, sources=sources, ignored=IGNORED):
+    if _snapshots.is_read_as_inventory(directory, sources=sources):
         return (
             f"status.json and status.html were not written, because Ansible reads the files in {directory} as inventory. Add '^{os.path.basename(directory)}$' "
             "to ignore_patterns in the section [inventory] of ansible.cfg, or set status_directory to a folder outside of the inventory."

@@ -13,12 +13,11 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from ansible import constants
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, merge, render
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _run_lock, _setting_checks, _templates
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion, _record, _replacement
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS, Inventory
@@ -81,7 +80,7 @@ def _folder_problems(folders: Mapping[str, str]) -> list[Problem]:
 def _ignored_file_problems(folder: str) -> list[Problem]:
     """Of a folder and files with the same name in group_vars or host_vars, Ansible reads the first one only, without a warning."""
     found = []
-    endings = ["", *constants.YAML_FILENAME_EXTENSIONS]
+    endings = ["", *_ansible.setting("YAML_FILENAME_EXTENSIONS")]
     for path in sorted(path for kind in ("group_vars", "host_vars") for path in Path(folder, kind).glob("*")) if folder else ():
         ending = next((ending for ending in endings[1:] if path.name.endswith(ending)), "")
         others = [path.with_name(path.name.removesuffix(ending) + other) for other in endings[: endings.index(ending)]]
@@ -100,7 +99,7 @@ def _ignored_file_problems(folder: str) -> list[Problem]:
 
 def _configuration_problems() -> list[Problem]:
     """Injected facts let a compromised host override variables of the inventory, such as templates or the addresses in its certificate."""
-    if not constants.config.get_config_value("INJECT_FACTS_AS_VARS"):
+    if not _ansible.setting("INJECT_FACTS_AS_VARS"):
         return []
     what = "inject_facts_as_vars is on in Ansible's configuration, so a compromised host could replace variables of the inventory with facts that it returns"
     return [
@@ -177,7 +176,7 @@ def _text(folder: str, name: str) -> str:
 
 def _is_second(hosts: Iterable[str], hostvars: Any, *, run: str) -> bool:
     """Whether another playbook of the collection has already run in this process."""
-    topologies = (hostvars.raw_get(host).get("cluster_topology") for host in hosts)
+    topologies = (_ansible.raw_variables(hostvars, host).get("cluster_topology") for host in hosts)
     return any(isinstance(topology, Mapping) and topology.get("run") != run for topology in topologies)
 
 
@@ -196,7 +195,7 @@ class Reader:
 
     def play(self) -> dict[str, Any]:
         """Variables that the play or the task sets for all hosts. Defaults of roles are excluded."""
-        own = self._hostvars.raw_get(self._task_vars["inventory_hostname"])
+        own = _ansible.raw_variables(self._hostvars, self._task_vars["inventory_hostname"])
         return {
             name: value
             for name, value in self._task_vars.items()
@@ -207,7 +206,7 @@ class Reader:
 
     def host(self, name: str, *, overlay: Mapping[str, Any]) -> tuple[dict[str, Any], str]:
         """The variables of a host, and its ansible_host."""
-        raw: dict[str, Any] = {**self._hostvars.raw_get(name), **overlay, "hostvars": self._hostvars}
+        raw: dict[str, Any] = {**_ansible.raw_variables(self._hostvars, name), **overlay, "hostvars": self._hostvars}
         self.given[name] = {variable for variable in raw if variable.startswith(self._known.prefixes)}
         templar = None
         values: dict[str, Any] = {}
@@ -261,7 +260,7 @@ class ActionModule(ActionBase):
         hosts = sorted({host for name in GROUPS for host in groups.get(name, ())})
         if _is_second(hosts, task_vars["hostvars"], run=arguments["run"]):
             return {**result, "failed": True, "msg": SECOND_PLAYBOOK}
-        folders = {host: task_vars["hostvars"].raw_get(host).get("inventory_dir") or "" for host in hosts}
+        folders = {host: _ansible.raw_variables(task_vars["hostvars"], host).get("inventory_dir") or "" for host in hosts}
         folder = next(iter(folders.values()), "")
         inventory, settings, found = self._inventory(groups, hosts=hosts, known=known, task_vars=task_vars, again=bool(arguments["run"]))
         inventory, replacement_problems = _with_replacements(inventory, folder=folder, further=arguments["replaced"])

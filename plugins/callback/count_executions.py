@@ -13,8 +13,8 @@ author: quorate.kubernetes contributors (@quorate)
 description:
   - Counts the modules and the commands that a playbook runs on each host, and prints both after the recap.
   - Remote executions take most of the time of a run. One of them takes about as long as fifteen tasks that run only on the control node.
-  - The callback counts calls in Ansible itself, not results. An action plugin that runs three modules counts as three, and one that runs none
-    counts as zero.
+  - The actions of this collection count each call. An action that runs three modules counts as three, and one that runs none counts as zero.
+  - Any other task counts as one module and one command, except those of C(ansible.builtin) that contact no host, such as M(ansible.builtin.debug).
   - Modules over a C(local) connection are not counted. A delegated module counts for the host that it runs on.
   - Each item of a loop and each retry is counted.
 requirements:
@@ -25,7 +25,7 @@ options:
       - A file on the control node. Each run of a playbook appends one line of JSON.
       - The line has C(playbook), which is the file name of the playbook, C(check_mode) and C(hosts).
       - C(hosts) maps each host to C(modules), C(commands) and C(by_module), which is the number of runs of each module.
-      - C(commands) counts all commands over the connection. With pipelining, a module needs one. Without it, a module needs several.
+      - C(commands) counts the commands over the connection. With pipelining, a module needs one. Without it, a module needs several.
     type: path
     env:
       - name: QUORATE_EXECUTIONS_PATH
@@ -34,59 +34,22 @@ options:
         key: output_path
 """
 
-import functools
 import json
 import os
-import tempfile
 from collections import Counter
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from typing import Any
 
-from ansible import context
-from ansible.plugins.action import ActionBase
 from ansible.plugins.callback import CallbackBase
 
-MODULE = "module"
-COMMAND = "command"
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _executions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._executions import COMMAND, MODULE
 
-
-class Journal:
-    """Records the executions in a file that all worker processes of Ansible append to."""
-
-    def __init__(self) -> None:
-        self._descriptor, self._path = tempfile.mkstemp(prefix="quorate-executions-")
-        os.close(self._descriptor)
-        # Appending is atomic, so no lock is needed. Workers inherit the descriptor when they are forked.
-        self._descriptor = os.open(self._path, os.O_WRONLY | os.O_APPEND)
-
-    def note(self, *, host: str, kind: str, name: str) -> None:
-        os.write(self._descriptor, (json.dumps([host, kind, name]) + "\n").encode())
-
-    def close(self) -> list[list[str]]:
-        """Return all recorded executions, and delete the file."""
-        os.close(self._descriptor)
-        with open(self._path, encoding="utf-8") as file:
-            executions = [json.loads(line) for line in file]
-        os.unlink(self._path)
-        return executions
-
-
-def counted(original: Callable[..., Any], *, kind: str, journal: Journal) -> Callable[..., Any]:
-    """Wrap a method of action plugins, so that each call over a remote connection is recorded."""
-
-    @functools.wraps(original)
-    def wrapper(action: Any, *args: Any, **keywords: Any) -> Any:
-        if action._connection.transport != "local":
-            name = keywords.get("module_name") or (args[0] if args and kind == MODULE else None) or action._task.action
-            journal.note(host=host_of(action), kind=kind, name=str(name))
-        return original(action, *args, **keywords)
-
-    return wrapper
-
-
-def host_of(action: Any) -> str:
-    """Name of the host that an action plugin is connected to."""
-    return str(action._task.delegate_to or action._templar.available_variables["inventory_hostname"])
+ON_CONTROL_NODE = frozenset(
+    {"add_host", "assert", "debug", "fail", "group_by", "meta", "pause", "set_fact", "set_stats", "validate_argument_spec"}
+    | {"include_role", "include_tasks", "include_vars"}
+)
+"""The actions of ansible.builtin that contact no host."""
 
 
 def summed(executions: Iterable[list[str]], *, hosts: Iterable[str]) -> dict[str, dict[str, Any]]:
@@ -117,25 +80,38 @@ class CallbackModule(CallbackBase):
     CALLBACK_NAME = "quorate.kubernetes.count_executions"
     CALLBACK_NEEDS_ENABLED = True
 
-    _journal: Journal | None = None
     _playbook = ""
 
     def v2_playbook_on_start(self, playbook: Any) -> None:
-        self._playbook = os.path.basename(playbook._file_name)
-        # Workers are forked from this process, so they inherit the wrapped methods.
-        self._journal = Journal()
-        for method, kind in (("_execute_module", MODULE), ("_low_level_execute_command", COMMAND)):
-            setattr(ActionBase, method, counted(getattr(ActionBase, method), kind=kind, journal=self._journal))
+        self._playbook = os.path.basename(_ansible.file_of(playbook))
+        _executions.begin()
+
+    def v2_runner_on_ok(self, result: Any, **_options: Any) -> None:
+        # The items of a loop were counted one by one.
+        if not _ansible.task_of(result).loop:
+            self._count(result)
+
+    v2_runner_on_failed = v2_runner_on_ok
+
+    def _count(self, result: Any) -> None:
+        task = _ansible.task_of(result)
+        name = str(task.resolved_action or task.action)
+        if name.startswith("quorate.kubernetes.") or name.rpartition(".")[2] in ON_CONTROL_NODE:
+            return
+        host = str(task.delegate_to or _ansible.host_of(result))
+        if host != "localhost" and str(task.connection).rpartition(".")[2] != "local":
+            for kind in (MODULE, COMMAND):
+                _executions.note(host=host, kind=kind, name=name)
+
+    v2_runner_item_on_ok = v2_runner_item_on_failed = v2_runner_retry = _count
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
-        if self._journal is None:
-            return
-        hosts = summed(self._journal.close(), hosts=stats.processed)
+        hosts = summed(_executions.end(), hosts=stats.processed)
         self._display.banner("REMOTE EXECUTIONS")
         width = max((len(name) for name in hosts), default=0)
         for name, counts in hosts.items():
             self._display.display(line(name, counts, width=width))
         if path := self.get_option("output_path"):
-            run = {"playbook": self._playbook, "check_mode": bool(context.CLIARGS.get("check")), "hosts": hosts}
+            run = {"playbook": self._playbook, "check_mode": bool(_ansible.command_line().get("check")), "hosts": hosts}
             with open(path, "a", encoding="utf-8") as file:
                 file.write(json.dumps(run) + "\n")

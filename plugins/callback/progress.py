@@ -39,10 +39,9 @@ import threading
 import time
 from typing import Any
 
-from ansible import constants, context
 from ansible.plugins.callback import CallbackBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _run_report
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _run_report
 
 
 class CallbackModule(CallbackBase):
@@ -64,7 +63,7 @@ class CallbackModule(CallbackBase):
             sys.stdout.reconfigure(line_buffering=True)
         plays = playbook.get_plays()
         stages = _run_report.stages([play.get_path().rpartition(":")[0] for play in plays])
-        self._stages = {play._uuid: stage for play, stage in zip(plays, stages)}
+        self._stages = {_ansible.identity(play): stage for play, stage in zip(plays, stages)}
         self._stage = _run_report.Stage(0, len(stages))
         self._began = time.monotonic()
         self._play = ""
@@ -76,33 +75,31 @@ class CallbackModule(CallbackBase):
         threading.Thread(target=self._watch, args=(self._over,), daemon=True).start()
 
     def v2_playbook_on_play_start(self, play: Any) -> None:
-        inventory = play.get_variable_manager()._inventory
-        # Ansible restricts the inventory to the hosts of the batch.
-        hosts = [host.name for host in inventory.get_hosts(play.hosts)]
+        hosts = _ansible.hosts_of(play)
         if not hosts:
             return
-        if play._uuid != self._play:
-            self._play, self._hosts_done = play._uuid, 0
-        self._stage = self._stages[play._uuid]
+        if _ansible.identity(play) != self._play:
+            self._play, self._hosts_done = _ansible.identity(play), 0
+        self._stage = self._stages[_ansible.identity(play)]
         line = _run_report.describe_start(
             play.get_name().strip(),
             hosts=hosts,
             done=self._hosts_done,
-            total=len(inventory.get_hosts(play.hosts, ignore_restrictions=True)),
+            total=len(_ansible.hosts_of(play, all_batches=True)),
             seconds=time.monotonic() - self._began,
         )
         self._hosts_done += len(hosts)
-        self._display.display(f"{self._stage} {line}", color=constants.COLOR_HIGHLIGHT)
+        self._display.display(f"{self._stage} {line}", color=_ansible.setting("COLOR_HIGHLIGHT"))
 
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
         started = _run_report.Started(task=task.name or task.get_name(), host=host.get_name(), at=time.monotonic())
         with self._known:
-            self._running[started.host, task._uuid] = started
+            self._running[started.host, _ansible.identity(task)] = started
 
     def v2_runner_on_ok(self, result: Any) -> None:
         self._end(result)
         if result.is_changed():
-            self._changes += _run_report.changes(result._host.get_name(), result.task_name, result._result)
+            self._changes += _run_report.changes(_ansible.host_of(result), result.task_name, _ansible.values_of(result))
 
     def v2_runner_on_skipped(self, result: Any) -> None:
         self._end(result)
@@ -110,10 +107,10 @@ class CallbackModule(CallbackBase):
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         self._end(result)
         if not ignore_errors:
-            host = result._host.get_name()
+            host = _ansible.host_of(result)
             # The failure that counts is the last one, because a rescue section may have handled the earlier ones.
             self._failures.pop(host, None)
-            self._failures[host] = _run_report.Failure(host, result.task_name, _run_report.message(result._result))
+            self._failures[host] = _run_report.Failure(host, result.task_name, _run_report.message(_ansible.values_of(result)))
 
     v2_runner_on_unreachable = v2_runner_on_failed
 
@@ -123,7 +120,7 @@ class CallbackModule(CallbackBase):
             self._changes,
             [failure for host, failure in self._failures.items() if host in stats.failures or host in stats.dark],
             seconds=time.monotonic() - self._began,
-            check=bool(context.CLIARGS.get("check")),
+            check=bool(_ansible.command_line().get("check")),
         )
         self._display.banner("SUMMARY")
         for line in lines:
@@ -131,7 +128,7 @@ class CallbackModule(CallbackBase):
 
     def _end(self, result: Any) -> None:
         with self._known:
-            self._running.pop((result._host.get_name(), result._task._uuid), None)
+            self._running.pop((_ansible.host_of(result), _ansible.identity(_ansible.task_of(result))), None)
 
     def _watch(self, over: threading.Event) -> None:
         interval = self.get_option("interval")
@@ -142,5 +139,5 @@ class CallbackModule(CallbackBase):
             with self._known:
                 running = list(self._running.values())
             for line in _run_report.long_tasks(running, since=since, now=now, interval=interval):
-                self._display.display(f"{self._stage} {line}", color=constants.COLOR_VERBOSE)
+                self._display.display(f"{self._stage} {line}", color=_ansible.setting("COLOR_VERBOSE"))
             since = now

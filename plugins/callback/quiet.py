@@ -26,6 +26,8 @@ from typing import Any
 
 from ansible.plugins.callback.default import CallbackModule as DefaultCallback
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+
 
 class CallbackModule(DefaultCallback):
     """Drops events before they reach the default output."""
@@ -70,5 +72,6 @@ class CallbackModule(DefaultCallback):
             super().v2_runner_item_on_ok(result)
 
     def _is_shown(self, result: Any) -> bool:
+        values = _ansible.values_of(result)
         # The messages of the module debug are verbose results.
-        return bool(result._result.get("changed") or result._result.get("warnings") or self._run_is_verbose(result))
+        return bool(values.get("changed") or values.get("warnings") or getattr(result, "warnings", None) or self._run_is_verbose(result))

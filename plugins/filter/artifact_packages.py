@@ -33,13 +33,17 @@ _value:
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible.utils.vars import merge_hash
-
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 
 
 def artifact_packages(_input: Mapping[str, Any]) -> dict[str, Any]:
-    return dict(merge_hash(_component_table.artifacts(), _input, recursive=True))
+    return _merged(_component_table.artifacts(), _input)
+
+
+def _merged(base: Mapping[str, Any], given: Mapping[str, Any]) -> dict[str, Any]:
+    """Mappings are merged at every depth. Any other value replaces the one of the base."""
+    both = [key for key in given if isinstance(given[key], Mapping) and isinstance(base.get(key), Mapping)]
+    return {**base, **given, **{key: _merged(base[key], given[key]) for key in both}}
 
 
 class FilterModule:

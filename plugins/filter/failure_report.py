@@ -39,8 +39,7 @@ _value:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ansible import context
-
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _failure, _restarts
 
@@ -49,7 +48,7 @@ def failure_report(_input: Sequence[str], hostvars: Mapping[str, Any]) -> str:
     results = {name: hostvars[name].get("ansible_failed_result") or {} for name in _input}
     topologies = (hostvars[name].get("cluster_topology") for name in _input)
     topology: Mapping[str, Any] = next(filter(None, topologies), {})
-    settings = context.CLIARGS
+    settings = _ansible.command_line()
     command = _failure.command(
         list(settings.get("args") or []),
         inventories=list(settings.get("inventory") or []),

@@ -5,24 +5,11 @@
 
 from __future__ import annotations
 
-import atexit
 import contextlib
-import functools
-import gc
-import zipimport
 from collections.abc import Iterator, Mapping
 from typing import Any, Optional
 
 from ansible.module_utils.basic import AnsibleModule
-
-# Ansible sends modules as zip archives. Python compiles each file in them twice: to find it, and to import it.
-if hasattr(zipimport, "_compile_source"):
-    zipimport._compile_source = functools.lru_cache(maxsize=None)(zipimport._compile_source)
-
-# On a host, a module ends before it has much garbage. The search for it would take a tenth of the time of its imports.
-if isinstance(globals().get("__loader__"), zipimport.zipimporter):
-    gc.set_threshold(100_000)
-    atexit.register(gc.freeze)
 
 NO_ARGUMENTS: dict[str, Any] = {"module_args": {}}
 

@@ -1,29 +1,81 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the interfaces of Ansible that are not documented."""
+"""Private to quorate.kubernetes: everything that the collection needs from Ansible beyond its documented interfaces.
+
+It only reads, and patches nothing. C(test_ansible.py) runs each function in a real playbook, on each supported version of ansible-core.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible import context
-from ansible.plugins.action import ActionBase
+from ansible import constants, context
+from ansible.parsing.vault import VaultLib, VaultSecret
 
 
 def raw_variables(hostvars: Mapping[str, Any], name: str) -> Mapping[str, Any]:
-    """The variables of a host without templating, which would take 40 ms. Empty for an unknown host."""
-    found = getattr(hostvars, "raw_get", hostvars.get)(name)
-    return found if isinstance(found, Mapping) else {}
+    """The variables of a host, with their expressions not evaluated. Empty if the inventory has no such host.
+
+    C(hostvars[name]) evaluates all variables of the host, which takes 40 ms, and fails if one of them needs a later fact.
+    """
+    variables = getattr(hostvars, "raw_get", hostvars.get)(name) if name in hostvars else {}
+    return variables or {}
 
 
 def command_line() -> Mapping[str, Any]:
-    """The options of ansible-playbook."""
-    return context.CLIARGS
+    """The options of C(ansible-playbook), such as C(args) for the playbooks, C(inventory), C(subset), C(check) and C(start_at_task)."""
+    return dict(context.CLIARGS)
 
 
-def add_to_groups(action: ActionBase, host: str, *, groups: Sequence[str], variables: Mapping[str, Any]) -> dict[str, Any]:
+def setting(name: str) -> Any:
+    """A setting of Ansible, by its name in C(ansible-config list). None if this version does not have it."""
+    return getattr(constants, name, None)
+
+
+def pipelines(action: Any) -> bool:
+    """Whether an action would send a module through standard input, and not as a file."""
+    return bool(action._is_pipelining_enabled("new"))
+
+
+def host_of(result: Any) -> str:
+    """The name of the host of a result that a callback gets. These three attributes are public since ansible-core 2.19."""
+    return str((getattr(result, "host", None) or result._host).get_name())
+
+
+def task_of(result: Any) -> Any:
+    """The task of a result that a callback gets."""
+    return getattr(result, "task", None) or result._task
+
+
+def values_of(result: Any) -> Mapping[str, Any]:
+    """The return values of a result that a callback gets."""
+    values: Mapping[str, Any] = result.result if hasattr(result, "result") else result._result
+    return values
+
+
+def identity(play_or_task: Any) -> str:
+    """What tells a play or a task from others with the same name. Its copies for each host and batch have the same."""
+    return str(play_or_task._uuid)
+
+
+def file_of(playbook: Any) -> str:
+    """The path of a playbook that a callback gets."""
+    return str(playbook._file_name)
+
+
+def hosts_of(play: Any, *, all_batches: bool = False) -> list[str]:
+    """The hosts of the batch that a play is about to run."""
+    return [host.name for host in play.get_variable_manager()._inventory.get_hosts(play.hosts, ignore_restrictions=all_batches)]
+
+
+def vault(passphrase: str) -> Any:
+    """An object with the methods C(encrypt) and C(decrypt) for the format of C(ansible-vault). A wrong passphrase raises C(AnsibleError)."""
+    return VaultLib([("default", VaultSecret(passphrase.encode()))])
+
+
+def add_to_groups(action: Any, host: str, *, groups: Sequence[str], variables: Mapping[str, Any]) -> dict[str, Any]:
     """Add a host to groups, and set its variables. Returns what the result of the task needs for it. Only for options that users ask for."""
     if hasattr(action, "add_host"):  # since 2.21, marked as experimental
         action.add_host(host, host_vars=dict(variables), parent_group_names=[*groups])

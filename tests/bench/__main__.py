@@ -91,7 +91,7 @@ def run_playbook(inventory: Path, name: str = "site", **variables: str) -> Run:
     """Run a playbook, and measure it."""
     with tempfile.NamedTemporaryFile(encoding="utf-8", mode="r", suffix=".jsonl") as counts:
         environment = {
-            "ANSIBLE_CALLBACKS_ENABLED": "quorate.kubernetes.light_forks,quorate.kubernetes.count_executions",
+            "ANSIBLE_CALLBACKS_ENABLED": "quorate.kubernetes.count_executions",
             "ANSIBLE_NOCOLOR": "1",
             "QUORATE_EXECUTIONS_PATH": counts.name,
         }

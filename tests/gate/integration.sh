@@ -4,7 +4,5 @@
 set -euo pipefail
 
 cd "$(dirname "$0")/../.."
-# An option of the callback light_forks, which saves work.
-export QUORATE_SEND_BYTECODE=true
 # The tests mostly wait, so use more workers than there are cores. --durations prints the slowest tests.
 pytest tests/integration --numprocesses 4 --durations 12 --durations-min 5 "$@"

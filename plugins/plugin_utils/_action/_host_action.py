@@ -11,7 +11,11 @@ from typing import Any, ClassVar
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _executions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _observation
+
+FAIL_ON_LOST_CONNECTION = "__fail_on_lost_connection"
+"""A variable that turns a lost connection into a failed task. A block sets it if its rescue section has to run then, which Ansible would skip."""
 
 
 class HostAction(ActionBase):
@@ -28,10 +32,12 @@ class HostAction(ActionBase):
     def _execute_module(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
         """Run a module on the host. All remote executions of the collection's action plugins use this method."""
         self._use_pipelining()
+        variables = kwargs.get("task_vars") or {}
+        self._count(_executions.MODULE, kwargs.get("module_name") or (args[0] if args else self._task.action))
         try:
             result: dict[str, Any] = super()._execute_module(*args, **kwargs)
         except AnsibleConnectionFailure as error:
-            if not has_rescue(self._task):
+            if not variables.get(FAIL_ON_LOST_CONNECTION):
                 raise
             return {"failed": True, "msg": f"The connection to this host was lost: {error}"}
         result = with_allowed_facts(result, facts=self.FACTS)
@@ -42,28 +48,27 @@ class HostAction(ActionBase):
             }
         return result
 
+    def _low_level_execute_command(self, *args: Any, **kwargs: Any) -> Any:
+        self._count(_executions.COMMAND, self._task.action)
+        return super()._low_level_execute_command(*args, **kwargs)
+
+    def _count(self, kind: str, name: str) -> None:
+        if self._connection.transport != "local":
+            host = self._task.delegate_to or self._templar.available_variables["inventory_hostname"]
+            _executions.note(host=str(host), kind=kind, name=str(name))
+
     def _use_pipelining(self) -> None:
         """Turn on pipelining. Without it, Ansible writes the module and its arguments to a file on the host."""
-        if self._is_pipelining_enabled("new"):
+        if _ansible.pipelines(self):
             return
         with contextlib.suppress(AnsibleError):  # the connection may not have this option
             self._connection.set_option("pipelining", True)
-        if not self._is_pipelining_enabled("new"):
+        if not _ansible.pipelines(self):
             raise AnsibleActionFail(
                 f"Nothing was sent to this host: the arguments of {self._task.action} hold secrets, and Ansible would write them to a file there. "
                 f"Unset ANSIBLE_KEEP_REMOTE_FILES, and use a connection and a become method that can pipeline, such as ssh with sudo (now: "
                 f"{self._connection.transport}{' with ' + self._connection.become.name if self._connection.become else ''})."
             )
-
-
-def has_rescue(task: Any) -> bool:
-    """Whether a block around the task has a rescue section. Ansible runs it after a failed task, but not after a lost connection."""
-    parent = task._parent
-    while parent is not None:
-        if getattr(parent, "rescue", None):
-            return True
-        parent = parent._parent
-    return False
 
 
 def with_allowed_facts(result: dict[str, Any], *, facts: frozenset[str]) -> dict[str, Any]:

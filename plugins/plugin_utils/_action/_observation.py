@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _observation_shape
 
 FACT = "host_observation"
@@ -27,10 +28,7 @@ def of_host(variables: Mapping[str, Any], *, run: str) -> Mapping[str, Any]:
 
 def of_hosts(names: Iterable[str], hostvars: Mapping[str, Any], *, run: str) -> dict[str, Mapping[str, Any]]:
     """The facts of several hosts. Empty for a host without facts of this run, or one that is not in the inventory."""
-    # Read the raw variables. Templating all variables of a host takes 40 ms.
-    get = getattr(hostvars, "raw_get", hostvars.get)
-    found = {name: get(name) for name in names}
-    return {name: of_host(variables, run=run) if isinstance(variables, Mapping) else {} for name, variables in found.items()}
+    return {name: of_host(_ansible.raw_variables(hostvars, name), run=run) for name in names}
 
 
 def of_cluster(topology: Mapping[str, Any], hostvars: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:

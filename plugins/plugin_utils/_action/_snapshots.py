@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
 
 BLOCK_BYTES = 1 << 20
 
@@ -54,19 +54,28 @@ def facts(path: Path) -> dict[str, Any]:
     }
 
 
-def is_read_as_inventory(folder: str, *, sources: Iterable[str], ignored: re.Pattern[bytes]) -> bool:
+def _is_ignored(name: str) -> bool:
+    """Whether Ansible skips a file or folder with this name in an inventory directory."""
+    return (
+        name.startswith(".")
+        or name in ("group_vars", "host_vars", "vars_plugins")
+        or name.endswith(tuple(_ansible.setting("INVENTORY_IGNORE_EXTS")))
+        or any(re.search(pattern, name) for pattern in _ansible.setting("INVENTORY_IGNORE_PATTERNS"))
+    )
+
+
+def is_read_as_inventory(folder: str, *, sources: Iterable[str]) -> bool:
     """Whether Ansible reads the files of a folder as inventory, which can make it run commands.
 
     Args:
         folder: directory that the files are written to.
         sources: inventory sources of the run.
-        ignored: pattern of names that Ansible ignores in an inventory directory.
     """
     path = os.path.realpath(folder)
     for source in map(os.path.realpath, sources):
         if os.path.isdir(source) and os.path.commonpath([source, path]) == source:
             names = os.path.relpath(path, source).split(os.sep)
-            return not any(ignored.search(os.fsencode(name)) for name in names if name != os.curdir)
+            return not any(_is_ignored(name) for name in names if name != os.curdir)
     return False
 
 

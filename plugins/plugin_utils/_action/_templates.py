@@ -5,13 +5,16 @@
 
 from __future__ import annotations
 
+import datetime
 import os
+import pwd
 from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.plugins.action import ActionBase
-from ansible.template import generate_ansible_template_vars
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 
 try:
     from ansible.template import trust_as_template
@@ -24,6 +27,27 @@ except ImportError:  # ansible-core before 2.19 trusts every string
 PRIVATE_KEY = "PRIVATE KEY-----"
 
 ROLES = Path(__file__).parents[3] / "roles"
+
+
+def _about(name: str, path: str) -> dict[str, Any]:
+    """The variables that M(ansible.builtin.template) documents for every template. Templates of users may have them."""
+    status, host = os.stat(path), os.uname().nodename
+    modified = datetime.datetime.fromtimestamp(status.st_mtime)
+    try:
+        owner = pwd.getpwuid(status.st_uid).pw_name
+    except KeyError:
+        owner = str(status.st_uid)
+    managed = str(_ansible.setting("DEFAULT_MANAGED_STR") or "Ansible managed").format(host=host, uid=owner, file=name)
+    return {
+        "ansible_managed": modified.strftime(managed),
+        "template_destpath": None,
+        "template_fullpath": path,
+        "template_host": host,
+        "template_mtime": modified,
+        "template_path": name,
+        "template_run_date": datetime.datetime.now(),
+        "template_uid": owner,
+    }
 
 
 class Templates:
@@ -43,7 +67,7 @@ class Templates:
         known = self._variables.get("ansible_search_path") or []
         # The search path ends with "/", so that a template can include another one by its absolute path. The template of CoreDNS does that.
         folders = [os.path.dirname(path), *(place for folder in known for place in (os.path.join(folder, "templates"), folder)), "/"]
-        variables = {**self._variables, **generate_ansible_template_vars(name, path)}
+        variables = {**_about(name, path), **self._variables}
         templar = self._action._templar.copy_with_new_env(searchpath=folders, available_variables=variables)
         content = Path(self._action._loader.get_real_file(path)).read_text(encoding="utf-8")
         if PRIVATE_KEY in content:

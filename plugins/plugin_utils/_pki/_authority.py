@@ -21,11 +21,10 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Optional
 
 from ansible.errors import AnsibleError
-from ansible.parsing.vault import VaultLib, VaultSecret
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _plan, _x509
 
 if TYPE_CHECKING:
@@ -374,7 +373,7 @@ def refuse_foreign(store: AuthorityStore, hosts: Mapping[str, Mapping[str, Mappi
 
 def encrypted(content: bytes, passphrase: str) -> bytes:
     """Encrypt content in the format of C(ansible-vault), so that users can read it. Without a passphrase it is not encrypted."""
-    return VaultLib([("default", VaultSecret(passphrase.encode()))]).encrypt(content) if passphrase else content
+    return bytes(_ansible.vault(passphrase).encrypt(content)) if passphrase else content
 
 
 def decrypted(content: bytes, passphrase: str) -> bytes:
@@ -383,7 +382,7 @@ def decrypted(content: bytes, passphrase: str) -> bytes:
     if not passphrase:
         raise AuthorityError("it is encrypted and there is no passphrase. Set pki_passphrase")
     try:
-        return VaultLib([("default", VaultSecret(passphrase.encode()))]).decrypt(content)
+        return bytes(_ansible.vault(passphrase).decrypt(content))
     except AnsibleError:
         raise AuthorityError("the passphrase is wrong, or the file is damaged") from None
 

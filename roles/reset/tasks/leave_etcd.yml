@@ -1,6 +1,8 @@
 ---
 - name: Remove the member, or continue if that is forced
   when: __reset_leaves_etcd
+  vars:
+    __fail_on_lost_connection: true
   block:
     - name: Remove the member
       quorate.kubernetes.etcd_member:

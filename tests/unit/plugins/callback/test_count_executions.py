@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -20,13 +21,13 @@ FIXTURES = Path(__file__).parent / "fixtures"
 def playbook_run(tmp_path_factory: pytest.TempPathFactory) -> tuple[dict[str, Any], str]:
     """Counts and output of the playbook in fixtures."""
     folder = tmp_path_factory.mktemp("count")
-    (folder / "ansible_collections/quorate").mkdir(parents=True)
-    (folder / "ansible_collections/quorate/kubernetes").symlink_to(Path(__file__).parents[4])
+    collection = folder / "ansible_collections/quorate/kubernetes"
+    shutil.copytree(Path(__file__).parents[4] / "plugins", collection / "plugins")
+    shutil.copy(FIXTURES / "several.py", collection / "plugins/action")
     settings = {
         "ANSIBLE_COLLECTIONS_PATH": str(folder),
         "ANSIBLE_CALLBACKS_ENABLED": "quorate.kubernetes.count_executions",
         "ANSIBLE_CONNECTION_PLUGINS": str(FIXTURES / "connection_plugins"),
-        "ANSIBLE_ACTION_PLUGINS": str(FIXTURES / "action_plugins"),
         "ANSIBLE_PYTHON_INTERPRETER": sys.executable,
         "ANSIBLE_NOCOLOR": "1",
         "QUORATE_EXECUTIONS_PATH": str(folder / "counts.jsonl"),

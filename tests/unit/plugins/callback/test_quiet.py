@@ -57,7 +57,7 @@ def test_only_changes_reports_warnings_and_failures_are_shown(tmp_path: Path) ->
     settings = {
         "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
         "ANSIBLE_ACTION_PLUGINS": str(Path(__file__).parent / "fixtures/action_plugins"),
-        "ANSIBLE_CALLBACKS_ENABLED": "quorate.kubernetes.light_forks",
+        "ANSIBLE_CALLBACKS_ENABLED": "quorate.kubernetes.quiet",
         "ANSIBLE_STDOUT_CALLBACK": "quorate.kubernetes.quiet",
     }
     completed = subprocess.run(

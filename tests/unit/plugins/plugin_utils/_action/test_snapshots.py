@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import hashlib
-import re
 import stat
 from pathlib import Path
 from unittest import mock
@@ -94,9 +93,6 @@ def test_transfer_is_limited_to_the_free_space(tmp_path: Path, monkeypatch: pyte
     (tmp_path / "later").write_bytes(bytes(5000))  # The limit no longer applies.
 
 
-IGNORED = re.compile(rb"^snapshots$|^\.")
-
-
 @pytest.mark.parametrize(
     ("folder", "sources", "is_read"),
     [
@@ -110,8 +106,11 @@ IGNORED = re.compile(rb"^snapshots$|^\.")
         pytest.param("/a/production/saved", ["m1,"], False, id="inventory without a directory"),
     ],
 )
-def test_directories_that_ansible_reads_as_inventory(tmp_path: Path, folder: str, sources: list[str], is_read: bool) -> None:
+def test_directories_that_ansible_reads_as_inventory(
+    tmp_path: Path, folder: str, sources: list[str], is_read: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("ansible.constants.INVENTORY_IGNORE_PATTERNS", ["^snapshots$"])
     for source in ("a/production", "b"):
         (tmp_path / source).mkdir(parents=True)
     placed = [f"{tmp_path}{source}" if source.startswith("/") else source for source in sources]
-    assert _snapshots.is_read_as_inventory(f"{tmp_path}{folder}", sources=placed, ignored=IGNORED) == is_read
+    assert _snapshots.is_read_as_inventory(f"{tmp_path}{folder}", sources=placed) == is_read

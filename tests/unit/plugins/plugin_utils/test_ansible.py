@@ -1,0 +1,161 @@
+"""The undocumented interfaces of Ansible that the collection needs, in a real run of the installed version."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible.errors import AnsibleError
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+
+ROOT = Path(__file__).resolve().parents[4]
+IMPORT = "import json\nfrom ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible\n"
+ACTION = """
+from ansible.plugins.action import ActionBase
+
+class ActionModule(ActionBase):
+    def run(self, tmp=None, task_vars=None):
+        line = _ansible.command_line()
+        seen = {
+            "raw": _ansible.raw_variables(task_vars["hostvars"], "b")["later"] == "{{ unknown }}",
+            "missing": dict(_ansible.raw_variables(task_vars["hostvars"], "nobody")),
+            "line": {name: line[name] for name in ("args", "inventory", "subset", "check", "start_at_task")},
+            "settings": [_ansible.setting(name) for name in ("INVENTORY_IGNORE_PATTERNS", "COLOR_OK", "NO_SUCH_SETTING")],
+            "pipelines": _ansible.pipelines(self),
+        }
+        host = task_vars["inventory_hostname"]
+        seen["joined"] = [list(task_vars["groups"].get("joined", [])), task_vars.get("given")]
+        return {"seen": json.dumps(seen), **_ansible.add_to_groups(self, host, groups=["joined"], variables={"given": 1})}
+"""
+CALLBACK = """
+from ansible.plugins.callback import CallbackBase
+
+class CallbackModule(CallbackBase):
+    CALLBACK_VERSION = 2.0
+    CALLBACK_TYPE = "stdout"
+
+    def v2_playbook_on_start(self, playbook):
+        self.seen = {"file": _ansible.file_of(playbook), "plays": [], "results": []}
+
+    def v2_playbook_on_play_start(self, play):
+        self.seen["plays"].append([_ansible.identity(play), _ansible.hosts_of(play), _ansible.hosts_of(play, all_batches=True)])
+
+    def v2_runner_on_ok(self, result):
+        task = _ansible.identity(_ansible.task_of(result))
+        self.seen["results"].append({"host": _ansible.host_of(result), "task": task, **json.loads(_ansible.values_of(result)["seen"])})
+
+    def v2_playbook_on_stats(self, stats):
+        self._display.display(json.dumps(self.seen))
+"""
+INVENTORY = """
+all:
+  hosts: {a: {ansible_pipelining: true}, b: {ansible_pipelining: false}, c: {}}
+  vars: {later: "{{ unknown }}"}
+"""
+PLAYBOOK = "[{hosts: all, serial: 1, gather_facts: false, tasks: [{name: Look, look: {}}, {name: Look, look: {}}]}]"
+
+
+def run_playbook(folder: Path, *arguments: str, **settings: str) -> subprocess.CompletedProcess[str]:
+    """Run book.yml of a folder. Only the given settings differ from Ansible's defaults."""
+    environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
+    environment |= {"ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"), **settings}
+    command = [sys.executable, "-m", "ansible", "playbook", *arguments, "book.yml"]
+    run = subprocess.run(command, env=environment, cwd=folder, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    assert run.returncode == 0, run.stdout + run.stderr
+    return run
+
+
+@pytest.fixture(scope="module")
+def seen(tmp_path_factory: pytest.TempPathFactory) -> Any:
+    """What an action and a callback have read in one run."""
+    folder = tmp_path_factory.mktemp("ansible")
+    files = {"action_plugins/look.py": IMPORT + ACTION, "callback_plugins/tell.py": IMPORT + CALLBACK}
+    for name, text in {**files, "hosts.yml": INVENTORY, "book.yml": PLAYBOOK}.items():
+        (folder / name).parent.mkdir(exist_ok=True)
+        (folder / name).write_text(text, encoding="utf-8")
+    arguments = ("--inventory=hosts.yml", "--limit=a,b", "--check", "--connection=elsewhere")
+    connections = str(ROOT / "tests/unit/plugins/callback/fixtures/connection_plugins")
+    run = run_playbook(
+        folder, *arguments, ANSIBLE_CONNECTION_PLUGINS=connections, ANSIBLE_STDOUT_CALLBACK="tell", ANSIBLE_INVENTORY_IGNORE_REGEX="^pki$"
+    )
+    assert "WARNING]" not in run.stderr
+    return json.loads(run.stdout)
+
+
+def test_raw_variables_are_not_evaluated(seen: Any) -> None:
+    assert (seen["results"][0]["raw"], seen["results"][0]["missing"]) == (True, {})
+
+
+def test_command_line(seen: Any) -> None:
+    line = dict(seen["results"][0]["line"])
+    assert [Path(source).name for source in line.pop("inventory")] == ["hosts.yml"]
+    assert line == {"args": ["book.yml"], "subset": "a,b", "check": True, "start_at_task": None}
+
+
+def test_settings(seen: Any) -> None:
+    assert seen["results"][0]["settings"] == [["^pki$"], "green", None]
+
+
+def test_pipelining_of_each_host(seen: Any) -> None:
+    assert [(one["host"], one["pipelines"]) for one in seen["results"]] == [("a", True), ("a", True), ("b", False), ("b", False)]
+
+
+def test_tasks_with_the_same_name_differ_and_are_the_same_in_each_batch(seen: Any) -> None:
+    first, second, *others = (one["task"] for one in seen["results"])
+    assert first != second
+    assert others == [first, second]
+
+
+def test_playbook_and_batches(seen: Any) -> None:
+    play = seen["plays"][0][0]
+    assert Path(seen["file"]).name == "book.yml"
+    assert seen["plays"] == [[play, ["a"], ["a", "b"]], [play, ["b"], ["a", "b"]]]
+
+
+def test_host_joins_a_group(seen: Any) -> None:
+    assert [one["joined"] for one in seen["results"]] == [[[], None], [["a"], 1], [["a"], None], [["a", "b"], 1]]
+
+
+def test_vault_has_the_format_of_ansible_vault(tmp_path: Path) -> None:
+    encrypted = _ansible.vault("right").encrypt(b"content")
+    (tmp_path / "file").write_bytes(encrypted)
+    (tmp_path / "passphrase").write_text("right", encoding="ascii")
+    command = [sys.executable, "-m", "ansible", "vault", "decrypt", "--vault-password-file=passphrase", "file"]
+    subprocess.run(command, cwd=tmp_path, stdin=subprocess.DEVNULL, capture_output=True, check=True)
+    assert (tmp_path / "file").read_bytes() == _ansible.vault("right").decrypt(encrypted) == b"content"
+    with pytest.raises(AnsibleError):
+        _ansible.vault("wrong").decrypt(encrypted)
+
+
+def test_no_other_plugin_imports_undocumented_parts_of_ansible() -> None:
+    documented = r"ansible\.(errors|module_utils|plugins\.\w+|release|template import trust_as_template|utils\.display)\b"
+    imports = [
+        f"{path.name}: {found}"
+        for path in ROOT.glob("plugins/**/*.py")
+        for found in re.findall(r"(?m)^\s*(?:from|import) (ansible[. ].*)", path.read_text(encoding="utf-8"))
+        if path.name != "_ansible.py" and not re.match(documented, found)
+    ]
+    assert imports == []
+
+
+def test_deprecated_plugins_load_and_say_so(tmp_path: Path) -> None:
+    (tmp_path / "book.yml").write_text("[{hosts: all, gather_facts: false, tasks: [debug: {}]}]", encoding="utf-8")
+    run = run_playbook(
+        tmp_path,
+        "--inventory=a,",
+        ANSIBLE_CALLBACKS_ENABLED="quorate.kubernetes.light_forks",
+        ANSIBLE_VARS_ENABLED="host_group_vars,quorate.kubernetes.light_start",
+        QUORATE_SEND_BYTECODE="true",
+    )
+    warnings = " ".join(run.stderr.split())
+    assert "light_forks has been deprecated" in warnings
+    assert "light_start has been deprecated" in warnings
+    assert "Modules are always sent as source code" in warnings
+    assert "[WARNING]: Skipping" not in warnings
