@@ -4,60 +4,49 @@
 """Private to quorate.kubernetes: encrypts private keys as PKCS#8, so that OpenSSL can read them.
 
 The library C(cryptography) uses only 2,048 iterations of key derivation for this format. That lets an attacker try passphrases 300 times as fast.
-So this module builds the format itself: RFC 8018 (PBES2) with PBKDF2, HMAC-SHA256 and AES-256-CBC.
+It lets the caller choose the number for PKCS#12, which holds the key as encrypted PKCS#8 (RFC 7292, section 4.2.2). So the key is taken from there.
+The PKCS#12 file itself must not be stored: its checksum is derived from the passphrase with 2,048 iterations.
 """
 
 from __future__ import annotations
 
 import base64
-import os
 import textwrap
+from typing import TYPE_CHECKING
 
 try:
-    from cryptography.hazmat.primitives import hashes, padding
-    from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
-    from cryptography.hazmat.primitives.kdf.pbkdf2 import PBKDF2HMAC
+    from cryptography.hazmat.primitives import serialization
+    from cryptography.hazmat.primitives.serialization import pkcs12
 except ImportError:
     pass  # _x509.py reports it.
+
+if TYPE_CHECKING:
+    from cryptography.hazmat.primitives.serialization.pkcs12 import PKCS12PrivateKeyTypes
 
 ROUNDS = 600_000
 """Recommendation of OWASP for PBKDF2 with HMAC-SHA256."""
 
 BEGIN, END = "-----BEGIN ENCRYPTED PRIVATE KEY-----", "-----END ENCRYPTED PRIVATE KEY-----"
 
-# ASN.1 tags, and encoded object identifiers.
-_INTEGER, _OCTETS, _NULL, _IDENTIFIER, _SEQUENCE = 0x02, 0x04, 0x05, 0x06, 0x30
-_PBES2 = bytes.fromhex("2a864886f70d01050d")
-_PBKDF2 = bytes.fromhex("2a864886f70d01050c")
-_HMAC_SHA256 = bytes.fromhex("2a864886f70d0209")
-_AES_256_CBC = bytes.fromhex("60864801650304012a")
+# As they are encoded in the files: the object identifier of pkcs8ShroudedKeyBag, and the integer ROUNDS.
+_KEY_BAG = bytes.fromhex("060b2a864886f70d010c0a0102")
+_ROUNDS = b"\x02\x03" + ROUNDS.to_bytes(3, "big")
 
 
-def _der(tag: int, *parts: bytes) -> bytes:
-    content = b"".join(parts)
-    length = len(content)
-    if length < 0x80:
-        return bytes([tag, length]) + content
-    size = length.to_bytes((length.bit_length() + 7) // 8, "big")
-    return bytes([tag, 0x80 | len(size)]) + size + content
-
-
-_ROUNDS = _der(_INTEGER, ROUNDS.to_bytes(3, "big"))
-
-
-def encrypt(pkcs8: bytes, passphrase: str) -> bytes:
-    """Encrypt a key, given as PKCS#8 in DER, and return it as PEM."""
-    salt, vector = os.urandom(16), os.urandom(16)
-    secret = PBKDF2HMAC(hashes.SHA256(), length=32, salt=salt, iterations=ROUNDS).derive(passphrase.encode())
-    padder = padding.PKCS7(128).padder()
-    encryptor = Cipher(algorithms.AES(secret), modes.CBC(vector)).encryptor()
-    encrypted = encryptor.update(padder.update(pkcs8) + padder.finalize()) + encryptor.finalize()
-    hmac = _der(_SEQUENCE, _der(_IDENTIFIER, _HMAC_SHA256), _der(_NULL))
-    derivation = _der(_SEQUENCE, _der(_IDENTIFIER, _PBKDF2), _der(_SEQUENCE, _der(_OCTETS, salt), _ROUNDS, hmac))
-    cipher = _der(_SEQUENCE, _der(_IDENTIFIER, _AES_256_CBC), _der(_OCTETS, vector))
-    scheme = _der(_SEQUENCE, _der(_IDENTIFIER, _PBES2), _der(_SEQUENCE, derivation, cipher))
-    text = base64.b64encode(_der(_SEQUENCE, scheme, _der(_OCTETS, encrypted))).decode()
+def encrypt(key: PKCS12PrivateKeyTypes, passphrase: str) -> bytes:
+    """A key as PEM, encrypted with PBKDF2, HMAC-SHA256 and AES-256-CBC."""
+    builder = serialization.PrivateFormat.PKCS12.encryption_builder()
+    encryption = builder.kdf_rounds(ROUNDS).key_cert_algorithm(pkcs12.PBES.PBESv2SHA256AndAES256CBC).build(passphrase.encode())
+    archive = pkcs12.serialize_key_and_certificates(name=None, key=key, cert=None, cas=None, encryption_algorithm=encryption)
+    text = base64.b64encode(_key_in(archive)).decode()
     return "\n".join([BEGIN, *textwrap.wrap(text, 64), END, ""]).encode()
+
+
+def _key_in(archive: bytes) -> bytes:
+    """The value of the only bag of a PKCS#12 file. It follows the identifier, a tag, a byte that gives the size of its length, and this length."""
+    value = archive[archive.index(_KEY_BAG) + len(_KEY_BAG) :]
+    start = 2 + (value[1] & 0x7F)
+    return value[start : start + int.from_bytes(value[2:start], "big")]
 
 
 def is_strong(pem: bytes) -> bool:

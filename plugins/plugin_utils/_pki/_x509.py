@@ -98,9 +98,12 @@ def key_type_of(key: object) -> str:
 
 def private_pem(key: PrivateKey, passphrase: str = "") -> bytes:
     """A key as PKCS#8, encrypted if there is a passphrase."""
-    encoding = serialization.Encoding.DER if passphrase else serialization.Encoding.PEM
-    content = key.private_bytes(encoding, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
-    return _key_encryption.encrypt(content, passphrase) if passphrase else content
+    if not passphrase:
+        return key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
+    pem = _key_encryption.encrypt(key, passphrase)
+    # The result may replace the only copy of a key, so make sure that it opens.
+    read_private_key(pem, passphrase)
+    return pem
 
 
 def is_encrypted(pem: bytes) -> bool:
