@@ -17,6 +17,7 @@ description:
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
   - quorate.kubernetes._attributes.action
+  - quorate.kubernetes._internal
 options:
   required:
     description:

@@ -83,13 +83,12 @@ def test_descriptions_contain_no_expressions(role: Path) -> None:
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_argument_specs_have_only_the_entry_point_main(role: Path) -> None:
-    """The first task of each playbook validates all variables. Ansible would add a task on each host for other specified entry points."""
+def test_argument_specs_add_no_task_to_the_playbooks(role: Path) -> None:
+    """The first task of each playbook validates all variables. Ansible would add a task on each host for a tasks file with a specification."""
     specs = load(role / "meta/argument_specs.yml")["argument_specs"]
-    assert list(specs) == ["main"]
+    assert set(specs) & {path.stem for path in role.glob("tasks/*.yml")} == {"main"}
     assert specs["main"]["short_description"]
     assert specs["main"]["description"]
-    assert not (role / "tasks/main.yml").exists()
 
 
 @pytest.mark.parametrize("path", TASKS)

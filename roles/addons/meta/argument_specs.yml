@@ -7,6 +7,10 @@ argument_specs:
     description:
       - Applies RBAC rules, CoreDNS, optional add-ons and your own objects, and waits until the add-ons are ready. It needs no kubectl.
       - It runs on one master, after the nodes are ready.
+  inventory:
+    short_description: Variables to set in the inventory
+    description:
+      - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:
       addons_coredns:
         description:

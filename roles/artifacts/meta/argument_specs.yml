@@ -7,6 +7,10 @@ argument_specs:
     description:
       - Installs the files that a host needs for its kind and architecture. Each version has its own folder.
       - Needs the facts C(cluster_topology) and C(host_observation).
+  inventory:
+    short_description: Variables to set in the inventory
+    description:
+      - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:
       artifacts_source:
         description:

@@ -7,6 +7,10 @@ argument_specs:
     description:
       - Defines the unit of the container runtime, and a unit that imports image archives. The role workers starts them.
       - Needs the facts C(cluster_topology) and C(host_observation), and the programs of the role artifacts.
+  inventory:
+    short_description: Variables to set in the inventory
+    description:
+      - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:
       container_runtime_name:
         description:

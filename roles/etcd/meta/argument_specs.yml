@@ -7,6 +7,10 @@ argument_specs:
     description:
       - Runs etcd as the unit C(etcd), with TLS on every listener and client certificates everywhere.
       - Needs the facts C(cluster_topology) and C(host_observation), and the certificates of the role pki.
+  inventory:
+    short_description: Variables to set in the inventory
+    description:
+      - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:
       etcd_data_directory:
         description:

@@ -7,6 +7,10 @@ argument_specs:
     description:
       - Defines the unit C(flanneld) of each node, and the CNI configuration. The role workers applies them.
       - Needs the facts C(cluster_topology) and C(host_observation), and the certificates of the role pki.
+  inventory:
+    short_description: Variables to set in the inventory
+    description:
+      - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:
       flannel_store:
         description:

@@ -7,6 +7,10 @@ argument_specs:
     description:
       - Asks every member of etcd for its status, and decides whether members are replaced. The playbook C(heal) uses its entry points in their order.
       - Changes nothing if that is not safe, for example without quorum.
+  inventory:
+    short_description: Variables to set in the inventory
+    description:
+      - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:
       heal_mode:
         description:

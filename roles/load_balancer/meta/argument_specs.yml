@@ -8,6 +8,10 @@ argument_specs:
       - Runs haproxy on the loopback address of each node. kubelet, kube-proxy and flannel reach the API through it.
       - Defines the unit C(api-load-balancer), which the role workers starts. With C(cluster_api_balanced=false) it is not installed.
       - Needs the facts C(cluster_topology) and C(host_observation), and C(/etc/kubernetes/pki/ca-chain.crt) of the role pki.
+  inventory:
+    short_description: Variables to set in the inventory
+    description:
+      - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:
       load_balancer_config_template:
         description:

@@ -8,6 +8,10 @@ argument_specs:
       - Runs the OpenTelemetry Collector on each host where C(node_logs) is true.
       - Defines the unit C(log-shipper). The role workers starts it on nodes, and the stage etcd on hosts that only run etcd.
       - Needs the facts C(cluster_topology) and C(host_observation).
+  inventory:
+    short_description: Variables to set in the inventory
+    description:
+      - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:
       log_shipper_endpoint:
         description:

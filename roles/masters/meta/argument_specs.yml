@@ -7,6 +7,10 @@ argument_specs:
     description:
       - Runs the units C(kube-apiserver), C(kube-controller-manager) and C(kube-scheduler), each as its own user.
       - Needs the facts C(cluster_topology) and C(host_observation), and the certificates of the role pki.
+  inventory:
+    short_description: Variables to set in the inventory
+    description:
+      - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:
       masters_api_server_flags:
         description:

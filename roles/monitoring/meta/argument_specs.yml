@@ -8,6 +8,10 @@ argument_specs:
       - Runs a proxy on each host where C(node_metrics) is true. It lets clients with a certificate of the group C(system:monitoring) read metrics.
       - Defines the unit C(metrics-proxy). The role workers starts it on nodes, and the stage etcd on hosts that only run etcd.
       - Needs the facts C(cluster_topology) and C(host_observation), and the certificates of the role pki.
+  inventory:
+    short_description: Variables to set in the inventory
+    description:
+      - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:
       monitoring_proxy_unit_template:
         description:

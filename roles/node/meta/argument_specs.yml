@@ -9,6 +9,10 @@ argument_specs:
       - Defines these units, which the role workers starts.
       - The entry point C(system) installs missing packages, and lets firewalld accept connections from hosts and pods.
       - Needs the facts C(cluster_topology) and C(host_observation).
+  inventory:
+    short_description: Variables to set in the inventory
+    description:
+      - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:
       node_packages:
         description:

@@ -4,6 +4,10 @@ argument_specs:
     short_description: Install the certificates of a host and the CA bundles that it trusts
     description:
       - Each key is created on its host and never leaves it. The control node signs the certificate. If nothing has to change, the host is not contacted.
+  inventory:
+    short_description: Variables to set in the inventory
+    description:
+      - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:
       pki_directory:
         description:

@@ -6,6 +6,10 @@ argument_specs:
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Finds out whether a host has to reboot, and reboots it once etcd and the API can do without it. Then waits until all its components are ready.
+  inventory:
+    short_description: Variables to set in the inventory
+    description:
+      - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:
       reboot_all:
         description:

@@ -6,6 +6,10 @@ argument_specs:
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Removes hosts from a running cluster. The playbook C(remove) uses its entry points in their order.
+  inventory:
+    short_description: Variables to set in the inventory
+    description:
+      - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:
       remove_hosts:
         description:

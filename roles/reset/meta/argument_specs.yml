@@ -6,6 +6,10 @@ argument_specs:
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Stops and removes everything that the records on the host name. Data of etcd, audit logs and snapshots are renamed and kept.
+  inventory:
+    short_description: Variables to set in the inventory
+    description:
+      - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:
       reset_delete_data:
         description:

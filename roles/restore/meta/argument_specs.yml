@@ -6,6 +6,10 @@ argument_specs:
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Restores a cluster from a snapshot of etcd. The playbook C(restore) uses its entry points in their order.
+  inventory:
+    short_description: Variables to set in the inventory
+    description:
+      - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:
       restore_path:
         description:

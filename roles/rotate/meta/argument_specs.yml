@@ -6,6 +6,10 @@ argument_specs:
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Replaces CAs and keys in three stages, without downtime. The playbooks C(rotate_ca) and C(rotate_keys) use its entry points in their order.
+  inventory:
+    short_description: Variables to set in the inventory
+    description:
+      - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:
       rotate_only:
         description:

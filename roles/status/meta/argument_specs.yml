@@ -6,6 +6,10 @@ argument_specs:
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Observes all hosts, queries the API and etcd once, and reports what is broken. Changes nothing. The playbook C(status) uses it.
+  inventory:
+    short_description: Variables to set in the inventory
+    description:
+      - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:
       status_directory:
         description:

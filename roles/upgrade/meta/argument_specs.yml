@@ -7,6 +7,10 @@ argument_specs:
     description:
       - Reads versions, health and leaders from the API, and finds what could block or break the upgrade. This includes hosts outside of C(--limit).
       - Reports nodes that failed, and the downtime of each component.
+  inventory:
+    short_description: Variables to set in the inventory
+    description:
+      - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:
       upgrade_drain:
         description:

@@ -8,6 +8,10 @@ argument_specs:
       - Starts and restarts all components of a node, also on masters. It defines the units C(kubelet) and C(kube-proxy).
       - The roles node, container_runtime, load_balancer and flannel define the other components.
       - Needs the facts C(cluster_topology) and C(host_observation), and the certificates of the role pki.
+  inventory:
+    short_description: Variables to set in the inventory
+    description:
+      - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:
       workers_kubelet_flags:
         description:
