@@ -10,12 +10,6 @@
     # An inventory may set it to true for all hosts. Files that are written here have to belong to the user who runs this.
     ansible_become: false
   tasks:
-    - name: Refuse tags that leave out the other tasks
-      quorate.kubernetes.run_plan:
-        part: cluster
-      when: "'all' not in ansible_run_tags and 'untagged' not in ansible_run_tags or 'untagged' in ansible_skip_tags"
-      tags: [always]
-
     - name: Run the playbook heal with the original inventory
       # ansible-rulebook gives a playbook a copy of its inventory and deletes it afterwards. The record of a replacement would be lost with the copy.
       ansible.builtin.command:
@@ -34,3 +28,9 @@
     - name: Show its output
       ansible.builtin.debug:
         msg: "{{ heal_run.stdout_lines }}"
+
+    - name: Check that no tag leaves out the run
+      quorate.kubernetes.run_check:
+        state: begun
+      when: heal_run is undefined
+      tags: [always]

@@ -21,6 +21,13 @@ NO_PLAN = (
     "cluster."
 )
 
+TAGS = (
+    "Nothing was changed, because --tags or --skip-tags leaves out the tasks of quorate.kubernetes. They have no tags: a run plans all changes together, "
+    "and changes only what differs. Leave these options out, or use --limit. In a playbook of your own, give import_playbook a tag."
+)
+
+NOT_KEPT = "Nothing was changed, because Ansible has not kept the plan of the run as a variable of localhost. Report this with your version of ansible-core."
+
 
 def missing(plan: _model.Plan, topology: Mapping[str, Any], hostvars: Mapping[str, Any]) -> dict[str, list[str]]:
     """The steps of each host that the run has not done."""
@@ -43,13 +50,21 @@ def _left(variables: Mapping[str, Any], *, run: str, kinds: list[str]) -> HostPl
 
 
 class ActionModule(_decision.DecisionAction):
-    """Fail with the planned steps that the hosts do not show."""
+    """Fail if the run has not begun, or with the planned steps that the hosts do not show."""
 
     BYPASS_HOST_LOOP = True
-    ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {"required": {"type": "bool", "default": True}}
+    ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
+        "required": {"type": "bool", "default": True},
+        "state": {"type": "str", "choices": ["begun", "done"], "default": "done"},
+    }
 
     def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         plan = _run_plan.current(task_vars)
+        if arguments["state"] == "begun":
+            # This task has the tag always. Further tags come from an import, so the user has chosen to leave the playbook out.
+            if not plan.decided and not set(self._task.tags) - {"always"}:
+                raise _decision.Refused(NOT_KEPT if "cluster_topology" in task_vars else TAGS)
+            return {"verified": []}
         if arguments["required"] and "changes" not in plan.decided:
             raise _decision.Refused(NO_PLAN)
         if steps := missing(plan, task_vars["cluster_topology"], task_vars["hostvars"]):

@@ -15,11 +15,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components imp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model
 
-TAGS = (
-    "Nothing was changed, because --tags or --skip-tags leaves out the tasks of quorate.kubernetes. They have no tags: a run plans all changes together, "
-    "and changes only what differs. Leave these options out, or use --limit. In a playbook of your own, give import_playbook a tag."
-)
-
 
 class Run:
     """What a run knows so far. Each public method returns the plan with one more part."""
@@ -130,11 +125,6 @@ class ActionModule(_decision.DecisionAction):
     }
 
     def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        if "cluster_topology" not in task_vars:
-            # Only the first task of the plan has the tag always. With further tags of an import, the user has chosen to leave the playbook out.
-            if set(self._task.tags) - {"always"}:
-                return {"skipped": True}
-            raise _decision.Refused(TAGS)
         part = arguments["part"]
         plan = PARTS[part](Run(arguments, task_vars, check_mode=self._task.check_mode), _run_plan.current(task_vars))
         if part == "order":

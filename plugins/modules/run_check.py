@@ -24,6 +24,13 @@ options:
       - Whether to fail if the run has not decided its changes.
     type: bool
     default: true
+  state:
+    description:
+      - V(done) checks the steps.
+      - V(begun) only checks that the run has a plan. In a task with the tag C(always), it refuses tags that leave out the other tasks.
+    type: str
+    choices: [begun, done]
+    default: done
 seealso:
   - module: quorate.kubernetes.run_plan
 """

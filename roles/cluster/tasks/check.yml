@@ -22,13 +22,13 @@
   run_once: true
 
 - name: Begin the plan of the run with the hosts of each kind
-  quorate.kubernetes.run_plan:
-    part: cluster
-  # One plan for all hosts.
-  run_once: true
-  register: __cluster_decided
-  # So that it refuses a run whose tags leave out the other tasks.
-  tags: [always]
+  ansible.builtin.import_tasks: decide.yml
+  vars:
+    __cluster_part: cluster
 
-- name: Keep the plan for later plays
-  ansible.builtin.import_tasks: keep_plan.yml
+- name: Check that no tag leaves out the run
+  quorate.kubernetes.run_check:
+    state: begun
+  # One answer for all hosts.
+  run_once: true
+  tags: [always]

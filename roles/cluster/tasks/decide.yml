@@ -11,5 +11,13 @@
   run_once: true
   register: __cluster_decided
 
+# A play has no variables of hosts before it has hosts, except through hostvars. The lookup plan reads it there.
 - name: Keep the plan for later plays
-  ansible.builtin.import_tasks: keep_plan.yml
+  # Not returned as ansible_facts by the action, because a fact cache would keep it for later runs.
+  ansible.builtin.set_fact:
+    __cluster_plan: "{{ __cluster_decided.run_plan }}"
+  # An inventory may call it 127.0.0.1. This works also if the limit of the run leaves it out.
+  delegate_to: "{{ hostvars.localhost.inventory_hostname }}"
+  delegate_facts: true
+  # One plan for all hosts.
+  run_once: true

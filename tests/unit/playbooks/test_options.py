@@ -68,6 +68,20 @@ def test_import_can_be_left_out_by_a_condition(run):
     assert code == 0, output
 
 
+@pytest.mark.parametrize(
+    ("name", "options"),
+    [
+        pytest.param("127.0.0.1", (), id="control node by its address"),
+        pytest.param("localhost", ("--limit", "m1"), id="control node outside of the limit"),
+        pytest.param("localhost", ("--skip-tags", "always"), id="skipped tag"),
+    ],
+)
+def test_plays_find_the_plan(name, options, run, tmp_path):
+    (tmp_path / "control.ini").write_text(f"{name} ansible_connection=local\n", encoding="utf-8")
+    _code, output = run("-i", "control.ini", "quorate.kubernetes.backup", *options)
+    assert "fatal: [m1]" in output.partition("Observe the host")[2], output
+
+
 def test_run_that_starts_at_a_later_task_is_refused(run):
     code, output = run("quorate.kubernetes.site", "--start-at-task", "Install the certificates of the host")
     assert code != 0
