@@ -1,0 +1,22 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: checks before a run that its CAs and keys can be opened."""
+
+from __future__ import annotations
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _setting_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+
+
+def problems(settings: _setting_checks.Settings, *, folder: str) -> list[Problem]:
+    """CAs and keys that cannot be used, for example because the passphrase is wrong."""
+    names = ("pki_directory", "pki_passphrase")
+    host = next(iter(settings.values), "")
+    own = settings.values.get(host, {})
+    if not folder or any(name in settings.given[host] and name not in own for name in names):
+        return []
+    store = _authority.AuthorityStore(own.get("pki_directory") or f"{folder}/pki", own.get("pki_passphrase") or "")
+    remedy = "Correct pki_passphrase or the file, or restore the folder from a backup"
+    return [Problem(place=store.directory, what=what.rstrip("."), remedy=remedy) for what in store.problems()]

@@ -1,0 +1,74 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: reads and prunes the records beside the inventory, of replaced members and expelled hosts."""
+
+from __future__ import annotations
+
+import dataclasses
+import time
+from collections.abc import Iterable, Mapping
+from pathlib import Path
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion, _record, _replacement
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+
+# Time of a replacement that will be made in this run.
+IN_THIS_RUN = "now"
+
+
+def with_replacements(inventory: Inventory, *, folder: str, further: Mapping[str, str]) -> tuple[Inventory, list[Problem]]:
+    """Add the recorded replacements of etcd members to the inventory, and those of this run."""
+    try:
+        recorded = _replacement.parse(_text(folder, _replacement.FILE))
+    except (_local.LocalError, _record.RecordError) as error:
+        reason = Problem(
+            place="all hosts", what=str(error), remedy=f"Correct the file, or restore the one that the playbook heal wrote: {folder}"
+        )
+        return inventory, [reason]
+    recorded += [_replacement.Replacement(str(member), str(spare), IN_THIS_RUN) for member, spare in further.items()]
+    return dataclasses.replace(inventory, replacements=tuple(recorded)), []
+
+
+def forget_replacements(inventory: Inventory, *, folder: str) -> None:
+    """Remove replacements from the record that the inventory contains by now."""
+    recorded = [one for one in inventory.replacements if one.time != IN_THIS_RUN]
+    left = _replacement.remaining(members=inventory.named_members, replacements=recorded)
+    if left != recorded:
+        _local.write_private(str(Path(folder, _replacement.FILE)), _replacement.render(left).encode())
+
+
+def with_expulsions(inventory: Inventory, *, folder: str, further: Iterable[str]) -> tuple[Inventory, list[Problem]]:
+    """Add the recorded expelled hosts to the inventory, and those of this run."""
+    try:
+        recorded = _expulsion.parse(_text(folder, _expulsion.FILE))
+    except (_local.LocalError, _record.RecordError) as error:
+        return inventory, [
+            Problem(
+                place="all hosts", what=str(error), remedy=f"Correct the file, or restore the one that the playbook remove wrote: {folder}"
+            )
+        ]
+    now = time.time()
+    unexpired = _expulsion.unexpired(recorded, now=now)
+    known = {one.host for one in unexpired}
+    new = [
+        _expulsion.expelled(name, now=now, days=inventory.of(name, "pki_certificate_days", 0))
+        for name in dict.fromkeys(name.strip() for name in further)
+        if name not in known
+    ]
+    return dataclasses.replace(inventory, expulsions=(*unexpired, *new)), []
+
+
+def forget_expulsions(*, folder: str) -> None:
+    """Remove hosts from the record whose certificates have expired."""
+    recorded = _expulsion.parse(_text(folder, _expulsion.FILE))
+    left = _expulsion.unexpired(recorded, now=time.time())
+    if left != recorded:
+        _local.write_private(str(Path(folder, _expulsion.FILE)), _expulsion.render(left).encode())
+
+
+def _text(folder: str, name: str) -> str:
+    """Content of a record next to the inventory. Empty if it does not exist."""
+    return ((_local.read(str(Path(folder, name))) if folder else None) or b"").decode("utf-8", "replace")
