@@ -12,6 +12,8 @@ ETCD ?=
 SCENARIO ?=
 # More arguments for the program that the target runs, such as ansible-playbook or pytest.
 ARGS ?=
+# Where the scenario journey installs the collection from: package or git.
+INSTALL ?= package
 # The versions of ansible-core for the target playbook-tests: oldest, all, or a list such as "2.19 2.20".
 ANSIBLE ?= $(if $(QUORATE_TEST_SHORT),oldest,all)
 
@@ -28,14 +30,14 @@ LAB := $(VENV)/bin/python -m lab
 # The versions of etcd for the integration tests.
 TESTED_ETCD := 3.7.3 3.6.16
 
-# The version of Kubernetes that the upgrade scenarios start from. The scenario runtimes uses it, too.
+# The version of Kubernetes that the upgrade scenarios start from. The scenarios journey and runtimes use it, too.
 UPGRADE_FROM := 1.36.4
 
 # What a worker and its tests need in the scenario arm64.
 ARM64_PACKAGES := agnhost cni_plugins containerd coredns flannel flannel_cni kubernetes pause runc
 
 # The scenarios in LONG run only with test-all.
-LONG := arm64 distributions members_moved one_master reboot rotate runtimes server upgrade upgrade_failure
+LONG := arm64 distributions external heal journey members members_moved one_master reboot rotate runtimes server upgrade_failure
 SCENARIOS := $(patsubst molecule/%/molecule.yml,%,$(wildcard molecule/*/molecule.yml))
 CORE := $(filter-out $(LONG),$(SCENARIOS))
 
@@ -134,10 +136,10 @@ untimed-integration: venv
 
 .PHONY: molecule
 molecule: tested-binaries ## test whole clusters in containers: SCENARIO=name (default: all except the long ones)
-	@$(if $(filter upgrade% runtimes,$(SCENARIO)),$(LAB) binaries --kubernetes $(UPGRADE_FROM))
+	@$(if $(filter upgrade% journey runtimes,$(or $(SCENARIO),$(CORE))),$(LAB) binaries --kubernetes $(UPGRADE_FROM))
 	@$(if $(filter runtimes,$(SCENARIO)),$(LAB) runtimes)
 	@$(if $(filter arm64,$(SCENARIO)),$(LAB) binaries --architecture arm64 --only $(ARM64_PACKAGES))
-	tests/gate/molecule.sh $(or $(SCENARIO),$(CORE))
+	QUORATE_TEST_INSTALL=$(INSTALL) tests/gate/molecule.sh $(or $(SCENARIO),$(CORE))
 
 .PHONY: bench
 bench: venv ## compare the run time of a playbook with ansible -m ping, for the cluster of INVENTORY

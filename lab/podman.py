@@ -5,14 +5,13 @@
 
 from __future__ import annotations
 
-import contextlib
 import functools
 import json
 import os
 import shutil
 import socket
 import time
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import TypeVar
@@ -33,9 +32,7 @@ RUNNING_SHARE = 1 / 3
 # With cgroup v1, all containers of podman together get as much processor time as one process of this machine, such as a fork of Ansible.
 # Then etcd and the API servers miss their deadlines. Real servers have their own processors, so the hosts get the weight of 20 processes.
 CPU_SHARES = Path("/sys/fs/cgroup/cpu/libpod_parent/cpu.shares")
-DEFAULT_WEIGHT = 1024
-HOSTS_WEIGHT = 20 * DEFAULT_WEIGHT
-PREFERRED_WEIGHT = 8 * DEFAULT_WEIGHT
+HOSTS_WEIGHT = 20 * 1024
 
 T = TypeVar("T")
 
@@ -245,18 +242,3 @@ def give_priority_of_hosts(pid: int) -> None:
     """Let a process of this machine share the processor time of the hosts. Otherwise it hardly runs while they are busy. See CPU_SHARES."""
     if CPU_SHARES.exists():
         run(as_root(["sh", "-c", f"echo {pid} > {CPU_SHARES.with_name('cgroup.procs')}"]))
-
-
-@contextlib.contextmanager
-def prefer_hosts(names: Sequence[str]) -> Iterator[None]:
-    """Give these hosts processor time before the others during the block. Real servers do not slow down because another one is busy."""
-
-    def set_weight(weight: int) -> None:
-        for name in names:
-            podman("update", "--cpu-shares", str(weight), name)
-
-    set_weight(PREFERRED_WEIGHT)
-    try:
-        yield
-    finally:
-        set_weight(DEFAULT_WEIGHT)

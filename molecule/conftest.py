@@ -20,6 +20,7 @@ from lab import paths, platform, versions
 from tests.cluster.api import Api, connect
 from tests.cluster.etcd import operator_context
 from tests.cluster.hosts import run_command
+from tests.cluster.playbook import inventory_source
 from tests.cluster.ssh import SSH_OPTIONS
 from tests.cluster.workload import Workload
 
@@ -27,6 +28,7 @@ ETCDCTL = (
     "etcdctl --endpoints=https://127.0.0.1:2379 --command-timeout=30s --dial-timeout=10s "
     "--cacert=/etc/etcd/pki/ca.crt --cert=/etc/etcd/pki/operator.crt --key=/etc/etcd/pki/operator.key"
 )
+MEASUREMENTS = pytest.StashKey[list[str]]()
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
@@ -44,6 +46,13 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         config.hook.pytest_deselected(items=long)
         items[:] = [item for item in items if item not in long]
     items.sort(key=lambda item: not item.path.name.startswith("test_upgrade"))
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
+    """Print the measurements. They depend on the machine, so no test asserts them."""
+    if lines := config.stash.get(MEASUREMENTS, []):
+        terminalreporter.section("measurements")
+        terminalreporter.line("\n".join(lines))
 
 
 @pytest.fixture(scope="session")
@@ -65,15 +74,17 @@ def check_mode_output_file() -> Path:
 
 
 @pytest.fixture(scope="session")
-def measurements_file() -> Path:
-    """The file in which the upgrade test stores its measurements."""
-    return Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"], "upgrade.json")
+def report(pytestconfig: pytest.Config) -> Callable[[str], None]:
+    """A function that adds a line to the measurements, which are printed after the tests."""
+    return pytestconfig.stash.setdefault(MEASUREMENTS, []).append
 
 
 @pytest.fixture(scope="session")
 def inventory_data(inventory: Path) -> Mapping[str, Any]:
     """The output of `ansible-inventory --list`."""
-    done = subprocess.run(["ansible-inventory", "-i", str(inventory), "--list"], capture_output=True, text=True, check=True)
+    done = subprocess.run(
+        ["ansible-inventory", "-i", str(inventory_source(inventory)), "--list"], capture_output=True, text=True, check=True
+    )
     return dict(json.loads(done.stdout))
 
 

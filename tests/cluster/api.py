@@ -108,3 +108,21 @@ def connect(kubeconfig: Path) -> Api:
         file.flush()
         context.load_cert_chain(file.name)
     return Api(server=parts["cluster"]["server"], context=context)
+
+
+class KubeconfigApi(Api):
+    """A client that reads its kubeconfig for each connection, as kubectl does. So it keeps working while the CAs are rotated."""
+
+    def __init__(self, kubeconfig: Path, *, server: str = "", timeout: float = 20) -> None:
+        self._kubeconfig = kubeconfig
+        self._content = kubeconfig.read_bytes()
+        server = server or load_kubeconfig(kubeconfig)["cluster"]["server"]
+        super().__init__(server=server, context=connect(kubeconfig)._context, timeout=timeout)
+
+    def at_server(self, server: str, *, timeout: float = 20) -> Api:
+        return KubeconfigApi(self._kubeconfig, server=server, timeout=timeout)
+
+    def connection(self, *, timeout: float | None = None) -> http.client.HTTPSConnection:
+        if (content := self._kubeconfig.read_bytes()) != self._content:
+            self._context, self._content = connect(self._kubeconfig)._context, content
+        return super().connection(timeout=timeout)

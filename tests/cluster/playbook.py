@@ -14,6 +14,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 PLAYBOOKS = Path(__file__).resolve().parents[2] / "playbooks"
+# Set by scenarios that run the installed collection, without the ansible.cfg of the checkout.
+INSTALLED = "QUORATE_TEST_INSTALLED"
 RECAP = re.compile(r"^(\S+) +: ok=(\d+) +changed=(\d+) +unreachable=(\d+) +failed=(\d+)", re.M)
 
 
@@ -40,8 +42,14 @@ class Run:
         return "\n".join(self.output.splitlines()[-60:])
 
 
+def inventory_source(inventory: Path) -> Path:
+    """What `--inventory` gets. With the defaults of Ansible, the files that runs write into the folder would be read as inventories."""
+    return inventory / "hosts.yml" if os.environ.get(INSTALLED) else inventory
+
+
 def playbook_command(name: str, *, inventory: Path, arguments: tuple[str, ...]) -> list[str]:
-    return ["ansible-playbook", f"--inventory={inventory}", *arguments, str(PLAYBOOKS / f"{name}.yml")]
+    playbook = f"quorate.kubernetes.{name}" if os.environ.get(INSTALLED) else str(PLAYBOOKS / f"{name}.yml")
+    return ["ansible-playbook", "-i", str(inventory_source(inventory)), playbook, *arguments]
 
 
 def environment() -> dict[str, str]:

@@ -134,6 +134,7 @@ class Probe(BackgroundThreads):
     def _read(self, number: int) -> str:
         if time.monotonic() >= self._read_connection_ends:
             self._read_connection.close()
+            self._read_connection = self.api.connection()
             self._read_connection_ends = time.monotonic() + self._keep_seconds
         problem = self._request("GET", READ_OBJECT, accepted={200}, connection=self._read_connection)
         if problem or not self._keep_seconds:

@@ -59,6 +59,7 @@ finish() {
 
 scenario() {
     step "molecule $1" make molecule SCENARIO="$1"
+    if [ "$1" = journey ]; then step "molecule journey, installed from git" make molecule SCENARIO=journey INSTALL=git; fi
 }
 
 step packages make test-packages

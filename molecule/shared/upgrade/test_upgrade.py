@@ -8,7 +8,7 @@ import os
 import re
 import ssl
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -16,42 +16,24 @@ from typing import Any
 import pytest
 from testinfra.host import Host
 
-from lab import podman
 from lab import versions as lab_versions
 from tests.cluster import applications
 from tests.cluster.api import Api
 from tests.cluster.availability import UPGRADE_LOAD, readiness_checks, run_probes
 from tests.cluster.etcd import endpoint_status, find_leader, liveness_checks
 from tests.cluster.hooks import hook_calls, write_hooks
-from tests.cluster.hosts import changed_items, count_starts, managed_state, run_command, run_parallel, service_properties, start_times
+from tests.cluster.hosts import changed_items, count_starts, managed_state, run_parallel, service_properties, start_times
 from tests.cluster.monitor import AvailabilityMonitor
 from tests.cluster.playbook import Run, assert_ok, assert_unchanged, run_playbook
 from tests.cluster.probe import ProbeProcess, is_leader_change
 from tests.cluster.secrets import control_node_secrets, secrets_in_text
-from tests.cluster.wait import wait_until
 from tests.cluster.workload import Workload
 
 KUBERNETES = lab_versions.DEFAULT["kubernetes"]
 ETCD = lab_versions.ETCD[lab_versions.minor(KUBERNETES)]
 MAX_MODULES = 30
-PREFERRED_UNITS = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "api-load-balancer")
 # Caches of file digests. Check mode updates them too.
 CACHE_FILES = ("/var/lib/quorate/digests.json", "/var/lib/quorate/artifact_digests.json")
-
-
-@pytest.fixture(scope="module", autouse=True)
-def preferred_control_plane(hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]) -> Iterator[None]:
-    """All hosts share a few cores. Programs and pods that start must not take them from the control plane, which would look like a gap."""
-
-    def set_weight(weight: str) -> None:
-        units = " ".join(PREFERRED_UNITS)
-        command = f"for unit in {units}; do ! systemctl -q is-active $unit || systemctl set-property --runtime $unit CPUWeight={weight} || exit; done"
-        run_parallel(lambda name: run_command(hosts[name], command), hosts)
-
-    with podman.prefer_hosts(sorted({*group_hosts("masters"), *group_hosts("etcd")})):
-        set_weight("1000")
-        yield
-        set_weight("")
 
 
 @pytest.fixture(scope="module")
@@ -127,21 +109,6 @@ def planned_steps(
     return list(json.loads(path.read_text(encoding="utf-8")))
 
 
-@pytest.fixture(scope="module")
-def baseline_gap(api: Api, addresses: Mapping[str, str], node_names: list[str], apps: applications.Applications) -> float:
-    """The longest gap between two writes without an upgrade, as a baseline. It is 0 in the short test run."""
-    apps.wait_until_ready(within=60)
-    if os.environ.get("QUORATE_TEST_SHORT"):
-        return 0.0
-    with run_probes(api, addresses, node_names, **UPGRADE_LOAD) as probes:
-        wait_until(
-            "forty writes from each node",
-            lambda: all(len(probe.fetch_result().acknowledged_writes) > 40 for probe in probes.values()),
-            within=120,
-        )
-    return max(probe.result.longest_gap for probe in probes.values())
-
-
 @dataclass(frozen=True)
 class Measurements:
     """What the clients and monitors observed during the upgrade."""
@@ -154,6 +121,7 @@ class Measurements:
     start_counts: Mapping[tuple[str, str], int]
     restarted_by_systemd: Mapping[str, set[str]]
     leader: str
+    lease_changes: Mapping[str, int]
 
 
 def service_start_times(hosts: Mapping[str, Host]) -> dict[str, dict[str, float]]:
@@ -174,7 +142,7 @@ def services_restarted_by_systemd(hosts: Mapping[str, Host]) -> dict[str, set[st
 @pytest.fixture(scope="module")
 def measured(
     inventory: Path,
-    measurements_file: Path,
+    report: Callable[[str], None],
     api: Api,
     hosts: Mapping[str, Host],
     addresses: Mapping[str, str],
@@ -183,7 +151,6 @@ def measured(
     monitors: dict[str, AvailabilityMonitor],
     versions: Versions,
     planned_steps: list[dict[str, Any]],
-    baseline_gap: float,
     etcdctl: Callable[..., str],
     tmp_path_factory: pytest.TempPathFactory,
 ) -> Measurements:
@@ -207,24 +174,19 @@ def measured(
         hooks = write_hooks(tmp_path_factory.mktemp("hooks"))
         run = run_playbook("upgrade", f"--extra-vars=cluster_version={KUBERNETES}", hooks, inventory=inventory)
     for name, probe in probes.items():
-        print(
-            f"{name}: {probe.result.reads} reads, {len(probe.result.acknowledged_writes)} writes, "
-            f"longest gap {probe.result.longest_gap:.2f} s (until {probe.result.longest_gap_end})"
+        report(
+            f"{name}: {probe.result.reads} reads, {len(probe.result.acknowledged_writes)} writes, {len(probe.result.retried)} repeated, "
+            f"longest gap between two writes {probe.result.longest_gap:.2f} s (until {probe.result.longest_gap_end})"
         )
     for name, monitor in monitors.items():
-        print(
+        report(
             f"{name}: unavailable at the same time: {monitor.most_unavailable}; "
             + ", ".join(f"{component} {seconds:.1f} s until {end}" for component, end, seconds in monitor.outages)
         )
     assert run.code == 0, run.last_lines
     after = service_start_times(hosts)
-    gaps = {
-        name: {"seconds": probe.result.longest_gap, "ended": probe.result.longest_gap_end}
-        for name, probe in probes.items()
-        if not probe.result.retried
-    }
     lease_changes = {name: number - old_transitions[name] for name, number in lease_transitions(api).items()}
-    measurements_file.write_text(json.dumps({"baseline_gap": baseline_gap, "gaps": gaps, "lease_changes": lease_changes}), encoding="utf-8")
+    report("new holders of leases: " + ", ".join(f"{name} {number}" for name, number in lease_changes.items()))
     return Measurements(
         run=run,
         probes=probes,
@@ -236,6 +198,7 @@ def measured(
         ),
         restarted_by_systemd=services_restarted_by_systemd(hosts),
         leader=old_leader,
+        lease_changes=lease_changes,
     )
 
 
@@ -273,6 +236,12 @@ def test_no_request_fails_and_no_write_is_lost(measured: Measurements) -> None:
 def test_at_most_one_server_is_unavailable_at_a_time(measured: Measurements) -> None:
     assert all(number > 100 for monitor in measured.monitors.values() for number in monitor.samples.values())
     assert {name: monitor.most_unavailable for name, monitor in measured.monitors.items() if len(monitor.most_unavailable) > 1} == {}
+
+
+@pytest.mark.long
+def test_controller_leases_change_at_most_once(measured: Measurements) -> None:
+    """Only an idle machine gives a reliable number: a controller also loses its lease if it has to wait for a processor."""
+    assert {name: number for name, number in measured.lease_changes.items() if number > 1} == {}
 
 
 def test_all_planned_components_are_restarted(measured: Measurements, planned_steps: list[dict[str, Any]]) -> None:

@@ -14,6 +14,8 @@ from tests.cluster.etcd import endpoint_status
 from tests.cluster.playbook import run_playbook
 from tests.cluster.probe import Probe
 
+pytestmark = pytest.mark.long
+
 NEWER = versions.ETCD[versions.minor(versions.DEFAULT["kubernetes"])]
 OLDER = versions.ETCD["1.36"]
 

@@ -1,0 +1,3 @@
+---
+- name: Run the installed playbook site
+  import_playbook: quorate.kubernetes.site
