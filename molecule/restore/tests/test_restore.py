@@ -6,7 +6,7 @@ import json
 import shutil
 import subprocess
 import tarfile
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 
 import pytest
@@ -122,6 +122,17 @@ def test_check_mode_works_without_quorum_and_on_empty_hosts(snapshot: Path, inve
     assert run_command(hosts["e2"], "ls -d /var/lib/etcd /var/lib/quorate 2>/dev/null || true") == ""
 
 
+@pytest.fixture
+def etcd_that_does_not_end(hosts: Mapping[str, Host]) -> Iterator[None]:
+    """etcd on m1 gets a signal that it ignores, and systemd waits for ever."""
+    folder = "/run/systemd/system/etcd.service.d"
+    settings = "[Service]\nKillSignal=SIGWINCH\nTimeoutStopSec=infinity"
+    run_command(hosts["m1"], f"mkdir -p {folder} && echo %s >{folder}/test.conf && systemctl daemon-reload", settings)
+    yield
+    run_command(hosts["m1"], f"rm -r {folder} && systemctl daemon-reload")
+
+
+@pytest.mark.usefixtures("etcd_that_does_not_end")
 def test_restore_recovers_a_cluster_with_two_empty_hosts(
     snapshot: Path,
     revision_after_snapshot: str,

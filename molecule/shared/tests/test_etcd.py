@@ -59,6 +59,12 @@ def test_corruption_checks_are_enabled(hosts: Mapping[str, Host], group_hosts: C
     assert found == dict.fromkeys(group_hosts("etcd"), "CompactHashCheck=true,InitialCorruptCheck=true")
 
 
+def test_systemd_kills_a_member_long_before_a_run_gives_up(hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]) -> None:
+    """The wait for a restart includes the stop. With the 90 s of systemd, a slow stop would use up etcd_ready_timeout and cause a rollback."""
+    command = "systemctl show --property=TimeoutStopUSec --value etcd"
+    assert set(run_parallel(lambda name: run_command(hosts[name], command).strip(), group_hosts("etcd")).values()) == {"30s"}
+
+
 def test_etcd_runs_only_on_its_hosts(hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]) -> None:
     running = run_parallel(lambda name: any(found["program"] == "etcd" for found in run_script(hosts[name], "processes")), hosts)
     assert running == {name: name in group_hosts("etcd") for name in hosts}

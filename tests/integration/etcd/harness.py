@@ -30,6 +30,8 @@ from tests.cluster.api import Api
 from tests.integration.module_process import run_module
 
 NEWER, OLDER = "3.7.3", "3.6.16"
+# As TimeoutStopSec in the unit of etcd.
+STOP_SECONDS = 30
 
 
 def binaries(version: str) -> Path:
@@ -137,11 +139,20 @@ class Host:
             arguments = [str(binaries(self.version) / "etcd"), *(f"--{flag}={value}" for flag, value in flags.items())]
             self.process = subprocess.Popen(arguments, stdout=log, stderr=log, start_new_session=True)
 
-    def stop(self, with_signal: signal.Signals = signal.SIGTERM) -> None:
+    def stop(self, with_signal: signal.Signals = signal.SIGTERM, *, timeout: float = STOP_SECONDS) -> None:
+        """Stop the member as systemd does, which kills it after the timeout.
+
+        A leader that stops during a periodic corruption check waits 7 s for a read. If the next check is due by then, etcd chooses
+        at random between that check and its end (monitorKVHash). So the time that it needs has no limit.
+        """
         if self.process:
             self.process.send_signal(signal.SIGCONT)
             self.process.send_signal(with_signal)
-            self.process.wait(60)
+            try:
+                self.process.wait(timeout)
+            except subprocess.TimeoutExpired:
+                self.process.kill()
+                self.process.wait()
         self.process = None
 
     def freeze(self) -> None:

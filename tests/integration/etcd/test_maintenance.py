@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import signal
 import threading
 from pathlib import Path
 from typing import Any
@@ -221,7 +222,8 @@ def test_corrupt_member_is_backed_up_and_replaced(cluster: Cluster, tmp_path: Pa
     )
     assert joined["data_moved_to"]
     corrupt.start(cluster=joined["initial_cluster"])
-    assert cluster.module("etcd_member", via=via, name=corrupt.name, peer_urls=[corrupt.peer_url])["changed"]
+    promoted = cluster.module("etcd_member", via=via, name=corrupt.name, peer_urls=[corrupt.peer_url])
+    assert promoted.get("changed"), promoted
     assert cluster.members(host=via) == {"m1": "voter", "m2": "voter", "m3": "voter"}
     assert "needleneedle" in cluster.etcdctl("get", "kept", host=corrupt)
 
@@ -253,6 +255,22 @@ def test_snapshot_with_an_alarm_can_be_restored(cluster: Cluster, tmp_path: Path
         fill_database(cluster)
         assert not cluster.module("etcd_maintenance").get("failed")
     assert cluster.etcdctl("put", "k", "small").strip() == "OK"
+
+
+def test_leader_that_is_killed_during_a_slow_stop_keeps_its_writes(cluster: Cluster) -> None:
+    hosts = cluster.bootstrap("m1", "m2", "m3", flags={"corrupt-check-time": "100ms"})
+    leader = cluster.leader()
+    cluster.etcdctl("put", "kept", "value", host=leader)
+    for host in hosts:
+        if host is not leader:
+            host.stop(signal.SIGKILL)
+    wait_until(lambda: "failed hash kv request" in leader.log, "a corruption check waits for the quorum")
+    leader.stop(timeout=1)
+    # Alone, so that the write can only come from its own data.
+    leader.flags["force-new-cluster"] = "true"
+    leader.start()
+    wait_until(lambda: cluster.is_ready(leader), "the member is ready again")
+    assert cluster.etcdctl("get", "kept", "--print-value-only", host=leader).strip() == "value"
 
 
 def test_downgrade_that_was_not_started_is_cancelled(cluster: Cluster) -> None:
