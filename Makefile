@@ -98,6 +98,10 @@ unit: venv ## unit tests
 playbook-tests: ## the unit tests of playbooks with other versions of ansible-core: ANSIBLE=2.18 (default: all)
 	@tests/gate/with_ansible.sh "$(ANSIBLE)" tests/unit/playbooks --numprocesses 2 $(ARGS)
 
+.PHONY: interface-tests
+interface-tests: ## test the private interfaces of ansible-core that the collection needs, with each other version
+	@tests/gate/with_ansible.sh all tests/unit/plugins/plugin_utils/test_ansible.py $(ARGS)
+
 # `make test` leaves the lab and the tests to the target lint, because pylint is slow.
 .PHONY: sanity
 sanity: venv ## run ansible-test sanity

@@ -66,7 +66,7 @@ step packages make test-packages
 background binaries make tested-binaries host-image
 with_log binaries step "binaries for integration" make integrated-binaries
 step integration make timed-integration
-background checks make --jobs=2 --output-sync=target --keep-going unit playbook-tests untimed-integration lint sanity importer
+background checks make --jobs=2 --output-sync=target --keep-going unit playbook-tests interface-tests untimed-integration lint sanity importer
 with_log binaries step "binaries and host image" make tested-binaries host-image
 for name in "${UNTIMED[@]}"; do
     if [[ " $* " == *" $name "* ]]; then scenario "$name"; fi
