@@ -16,7 +16,14 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _mo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _rotation, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _authority,
+    _authority_apply,
+    _host_files,
+    _rotation,
+    _rotation_progress,
+    _x509,
+)
 
 END = "end"
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -29,9 +36,6 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "stage": {"type": "str", "choices": [*_rotation.STAGES, END], "required": True},
     "token_seconds": {"type": "float", "default": 3700, "no_log": False},
 }
-
-SIGNING_KEY = "/etc/kubernetes/kube-apiserver/service-account.key"
-"""Path on masters."""
 
 UNLINKED = (
     "The new CA is not used yet, because the old CA of Kubernetes has not signed it: it may not, or its key is not here. So from now on, API servers would be "
@@ -73,27 +77,30 @@ class ActionModule(ActionBase):
         settings = _authority_apply.Settings(passphrase=arguments["passphrase"], days=arguments["days"], key_type=arguments["key_type"])
         rotation = _rotation.Rotation(store, settings, expired=_without_renewal(store, observed.values()))
         stage, names = arguments["stage"], arguments["names"]
+        due, postponed = rotation.ending(names) if stage == END else rotation.due(names, stage), ""
+        # The stage add takes nothing away from a host.
+        checked = [] if stage == _rotation.ADD else due
+        behind = _rotation_progress.behind(store, topology, observed, names=checked, certificates=stage != _rotation.USE)
+        # In check mode the tasks before this one have not applied the stage before, although a real run would.
+        if behind and not self._task.check_mode:
+            return {"failed": True, "msg": _not_applied(stage, due, behind), "behind": behind}
+        warnings = (
+            [f"A real run stops here, unless its earlier tasks update these hosts. {_not_applied(stage, due, behind)}"] if behind else []
+        )
         if stage == END:
             if not self._task.check_mode:
-                rotation.end(names)
-            return {"changed": False, "rotated": [], "expired": [], "plan": [], "postponed": "", "next": {}}
-        due, postponed, warning = rotation.due(names, stage), "", ""
+                rotation.end(due)
+            return {"changed": False, "rotated": [], "expired": [], "plan": [], "postponed": "", "next": {}, **_notes(behind, warnings)}
         expired = [name for name in names if rotation.has_expired(name)]
         if stage == _rotation.USE and "kubernetes" in due and not rotation.links("kubernetes") and not arguments["ignore_outdated_clients"]:
             raise _authority.AuthorityError(UNLINKED)
         if stage == _rotation.DROP and _rotation.ENCRYPTION in due:
-            values = _observation.registered(hostvars, topology["hosts"], "rotate_encryption", key="keys").get("keys") or {}
-            _refuse_keys_in_use(rotation, encrypted_with=values)
+            _refuse_keys_in_use(rotation, _observation.registered(hostvars, topology["hosts"], "rotate_encryption", key="keys"))
         if stage == _rotation.DROP and _rotation.SERVICE_ACCOUNT in due:
             tokens = _observation.registered(hostvars, topology["hosts"], "rotate_tokens", key="secrets")
-            secrets, seconds = tokens.get("secrets", []), max(arguments["token_seconds"], tokens.get("seconds", 0))
-            if arguments["token_seconds"] > 0:
-                postponed = _postponed(seconds - _signing_key_age(observed.values()), secrets)
-                due = [name for name in due if name != _rotation.SERVICE_ACCOUNT or not postponed]
-            elif secrets:
-                warning = (
-                    f"The old key for tokens is refused now. These Secrets have tokens that it signed: {', '.join(secrets)}. {RENEW_TOKENS}"
-                )
+            postponed, lost_tokens = _old_tokens(tokens, seconds=arguments["token_seconds"], age=_signing_key_age(observed.values()))
+            due = [name for name in due if name != _rotation.SERVICE_ACCOUNT or not postponed]
+            warnings += lost_tokens
         if self._task.check_mode:
             words = [step.words for name in due for step in rotation.steps(name)]
             words += _later_words(rotation, [name for name in names if name not in expired or stage == _rotation.DROP], stage)
@@ -107,8 +114,30 @@ class ActionModule(ActionBase):
             "next": {name: rotation.next_stage(name) for name in names},
             "plan": words,
             "diff": _diff.of_plan(words),
-            **({"warnings": [warning]} if warning else {}),
+            **_notes(behind, warnings),
         }
+
+
+def _notes(behind: Mapping[str, list[str]], warnings: list[str]) -> dict[str, Any]:
+    return {"behind": behind, **({"warnings": warnings} if warnings else {})}
+
+
+def _not_applied(stage: str, names: Iterable[str], behind: Mapping[str, list[str]]) -> str:
+    """Why a stage may not begin. Hosts that lack the same share a line."""
+    hosts: dict[str, list[str]] = {}
+    for host, words in behind.items():
+        hosts.setdefault("; ".join(words), []).append(host)
+    return "\n".join(
+        [
+            f"The rotation of {', '.join(names)} stops before the stage {stage}, because hosts do not run with the stage before it:",
+            *(f"{show_hosts(lacking)}: {words}" for words, lacking in hosts.items()),
+            "They would be cut off from the cluster. Correct the errors above, if there are any. Then run the same command again, which updates them.",
+        ]
+    )
+
+
+def _not_read(what: str, module: str, variable: str) -> str:
+    return f"The old key was not dropped, because this run has not read {what}. Run the playbook rotate_keys, or register {module} as {variable} first."
 
 
 def _without_renewal(store: _authority.AuthorityStore, observations: Iterable[Mapping[str, Any]]) -> list[str]:
@@ -124,8 +153,25 @@ def _without_renewal(store: _authority.AuthorityStore, observations: Iterable[Ma
 
 def _signing_key_age(observations: Iterable[Mapping[str, Any]]) -> float:
     """Seconds since the last API server got the key that signs tokens now. All tokens of the old key have expired if none lives longer."""
-    files = [(one.get("files") or {}).get(SIGNING_KEY) for one in observations]
+    files = [(one.get("files") or {}).get(_host_files.SIGNING_KEY) for one in observations]
     return time.time() - max((file["changed"] for file in files if file), default=time.time())
+
+
+def _old_tokens(tokens: Mapping[str, Any], *, seconds: float, age: float) -> tuple[str, list[str]]:
+    """Why the old key for tokens is kept, and the warnings if it is not.
+
+    Args:
+        tokens: the result of the module service_account_tokens_info.
+        seconds: how long the old key is accepted at least. 0 drops it in any case.
+        age: seconds since it signed the last token.
+    """
+    secrets = tokens.get("secrets", [])
+    if seconds <= 0:
+        warning = f"The old key for tokens is refused now. These Secrets have tokens that it signed: {', '.join(secrets)}. {RENEW_TOKENS}"
+        return "", [warning] if secrets else []
+    if not tokens:
+        raise _authority.AuthorityError(_not_read("which tokens it signed", "service_account_tokens_info", "rotate_tokens"))
+    return _postponed(max(seconds, tokens.get("seconds", 0)) - age, secrets), []
 
 
 def _postponed(seconds: float, secrets: Iterable[str]) -> str:
@@ -158,14 +204,11 @@ def _later_words(rotation: _rotation.Rotation, names: Iterable[str], stage: str)
     return [f"{words[stage]} {name}" for name in names if order(rotation.next_stage(name)) < order(stage)]
 
 
-def _refuse_keys_in_use(rotation: _rotation.Rotation, *, encrypted_with: Iterable[str]) -> None:
-    """Fail if an old key still encrypts values in etcd.
-
-    Args:
-        rotation: the rotation.
-        encrypted_with: names of the keys that encrypt values in etcd.
-    """
-    if used := sorted(set(rotation.old_encryption_keys()) & set(encrypted_with)):
+def _refuse_keys_in_use(rotation: _rotation.Rotation, values: Mapping[str, Any]) -> None:
+    """Fail if an old key may still encrypt values in etcd. C(values) is the result of the module etcd_encryption_info."""
+    if not values:
+        raise _authority.AuthorityError(_not_read("which keys encrypt values in etcd", "etcd_encryption_info", "rotate_encryption"))
+    if used := sorted(set(rotation.old_encryption_keys()) & set(values["keys"])):
         raise _authority.AuthorityError(
             f"The old key was not dropped, because {', '.join(used)} still encrypts values in etcd. Run the playbook again, which encrypts them with the "
             "new key."

@@ -17,7 +17,11 @@ description:
   - The files in O(pki_directory) show the next stage of each authority and key. The module changes only those whose next stage is O(stage).
     So you can resume an interrupted rotation by running all stages again.
   - The module fails if a host of the cluster was not observed in this run, because that host would be cut off.
+  - V(use), V(drop) and V(end) fail unless the fact C(host_observation) of each host shows the stage before. The host must have its CA bundles and keys,
+    and its components must have been started with them. V(drop) and V(end) also need certificates of the new CA on each host.
+  - In check mode, such hosts cause a warning instead of an error, because earlier tasks have not updated them.
   - V(drop) reads the keys that encrypt values in etcd from C(rotate_encryption), the registered result of M(quorate.kubernetes.etcd_encryption_info).
+    It fails without this result.
   - An old authority also signs the certificate of its successor. So clients that trust only the old one work until the last stage.
   - If an authority has expired, V(add) also uses the new one, because nothing works with the old one any more.
 extends_documentation_fragment:
@@ -75,7 +79,7 @@ options:
       - Minimum seconds between the switch to a new signing key for service accounts and V(drop) of the old key, so that old tokens can expire.
         Until then, V(drop) keeps the old key and returns the reason in RV(postponed). It does not block.
       - If C(rotate_tokens) reports a longer token lifetime, that time applies. C(rotate_tokens) is the registered result of
-        M(quorate.kubernetes.service_account_tokens_info).
+        M(quorate.kubernetes.service_account_tokens_info). V(drop) fails without it.
       - V(drop) also keeps the old key while a Secret has a token that this key signed.
       - With V(0), V(drop) drops the old key at once, regardless of tokens and Secrets.
     type: float
@@ -101,6 +105,11 @@ rotated:
   type: list
   elements: str
   sample: [etcd]
+behind:
+  description: The hosts that do not run with the stage before, each with what it lacks in words. Do not parse them.
+  returned: success, and if the module fails because of them
+  type: dict
+  sample: {m2: [etcd runs with other files]}
 expired:
   description: The authorities that had expired before this task.
   returned: success

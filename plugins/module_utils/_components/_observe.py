@@ -9,6 +9,7 @@ import dataclasses
 import functools
 import json
 import os
+import re
 import socket
 import ssl
 from collections.abc import Iterable, Mapping
@@ -19,6 +20,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _f
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
 
 RECORDS = _files.STATE_DIRECTORY + "/components"
+
+KEY_NAMES = {
+    "/etc/kubernetes/kube-apiserver/encryption.yaml": r"""(?m)^[ -]*name: ['"]?(.+?)['"]?$""",
+    "/etc/kubernetes/load-balancer/haproxy.cfg": r"\b[0-9a-f]{64}\b",
+}
+"""How files name their keys and CA bundles. The digest of these files does not show that, because it also depends on variables."""
 
 
 def record_path(name: str) -> str:
@@ -73,8 +80,15 @@ def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]], dige
             "recorded": list(record.get("files", [])),
             "replaced": record.get("replaced", ""),
             "reloaded": record.get("reloaded", ""),
+            "named_keys": _named_keys(record.get("files", [])),
         }
     return {"files": files, "components": components}
+
+
+def _named_keys(paths: Iterable[str]) -> list[str]:
+    """The names of the keys and the digests of the CA bundles in the files of a component, in their order. They are no secrets."""
+    texts = {path: (_files.read_file(path) or b"").decode("utf-8", "replace") for path in paths if path in KEY_NAMES}
+    return list(dict.fromkeys(name for path, text in texts.items() for name in re.findall(KEY_NAMES[path], text)))
 
 
 def facts_of(component: _model.Component, digests: _files.Digests) -> _model.Facts:

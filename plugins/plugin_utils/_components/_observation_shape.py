@@ -97,7 +97,8 @@ _COMPONENT = fields(
         "recorded": items(TEXT),
         "replaced": TEXT,
         "reloaded": TEXT,
-    }
+    },
+    {"named_keys": items(TEXT)},
 )
 _CERTIFICATE = fields({"pem": nullable(TEXT), "key": TEXT, "key_matches": BOOLEAN, "public_key": TEXT, "authority": TEXT})
 _TAINT = by_name(nullable(TEXT))

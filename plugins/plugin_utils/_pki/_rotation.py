@@ -118,10 +118,12 @@ class Rotation:
 
     def end(self, names: Collection[str]) -> None:
         """Note that all hosts have applied the last stage. Rotations that are not finished stay as they are."""
-        running = self._running()
-        left = {name: stage for name, stage in running.items() if name not in names or self.next_stage(name) != ADD}
-        if left != running:
-            self._write_running(left)
+        if ending := self.ending(names):
+            self._write_running({name: stage for name, stage in self._running().items() if name not in ending})
+
+    def ending(self, names: Collection[str]) -> list[str]:
+        """Which of some authorities and keys have had their last stage, but not their end."""
+        return [name for name in self._running() if name in names and self.next_stage(name) == ADD]
 
     def _running(self) -> dict[str, str]:
         return unfinished(self._store)

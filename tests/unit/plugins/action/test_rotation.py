@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime
-import time
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 from unittest import mock
@@ -11,34 +11,39 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import rotation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
+from tests.unit.plugins.plugin_utils._pki.hosts import Hosts
 
 
 class Cluster:
-    """One host, and the directory with its CAs."""
+    """Hosts, and the directory with their CAs."""
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory
-        self.certificate = ""
-        settings = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
-        _authority_apply.AuthorityMaker(_authority.AuthorityStore(str(directory)), settings).carry_out()
+        self.hosts = Hosts(directory)
 
-    def run(
+    def run(self, stage: str, *names: str, check_mode: bool = False, **options: Any) -> dict[str, Any]:
+        """Run the action, and then apply its stage to all hosts, as the playbooks do."""
+        result = self.act(stage, *names, check_mode=check_mode, **options)
+        if result.get("changed") and not check_mode:
+            self.hosts.apply()
+        return result
+
+    def act(
         self, stage: str, *names: str, check_mode: bool = False, unreachable: bool = False, key_age: float = 0, **variables: Any
     ) -> dict[str, Any]:
+        """Run only the action."""
         arguments = {"stage": stage, "names": list(names), "pki_directory": str(self.directory), **variables.pop("arguments", {})}
         task = mock.MagicMock(check_mode=check_mode, async_val=0, diff=False, args=arguments)
         action = rotation.ActionModule(task, mock.MagicMock(), mock.MagicMock(), None, None, None)
-        observation = {
-            "run": "7",
-            "files": {rotation.SIGNING_KEY: {"changed": time.time() - key_age}},
-            "certificates": {"/etc/etcd/pki/server.crt": {"authority": "etcd", "pem": self.certificate}},
-        }
-        hostvars = {"m1": {"ansible_facts": {"host_observation": observation}, **variables}}
-        topology = {"run": "7", "in_use": ["m1"], "hosts": {"m1": {}}}
-        return dict(
-            action.run(None, {"cluster_topology": topology, "hostvars": hostvars, "ansible_play_hosts": [] if unreachable else ["m1"]})
-        )
+        self.hosts.let_pass(key_age)
+        variables = {"rotate_tokens": {"secrets": []}, "rotate_encryption": {"keys": {}}, **variables}
+        hostvars = {name: {"ansible_facts": {"host_observation": one}, **variables} for name, one in self.hosts.observations.items()}
+        play_hosts = [name for name in hostvars if not (unreachable and name == "m1")]
+        return dict(action.run(None, {"cluster_topology": self.hosts.topology, "hostvars": hostvars, "ansible_play_hosts": play_hosts}))
+
+    def files(self) -> dict[Path, bytes]:
+        return {path: path.read_bytes() for path in self.directory.rglob("*") if path.is_file()}
 
 
 @pytest.fixture
@@ -71,10 +76,10 @@ def test_authority_counts_as_expired_if_it_cannot_renew_expired_certificates(
     # The authority is older than its certificates.
     issuer = _x509.make_authority("etcd", key, days=9, now=begin)
     leaf = _x509.sign(_x509.Subject("m1"), key.public_key(), issuer=issuer, key=key, life=life, now=begin)
-    cluster.certificate = _x509.bundle_pem([leaf])
+    cluster.hosts.observations["m1"]["certificates"]["/etc/etcd/pki/server.crt"]["pem"] = _x509.bundle_pem([leaf])
     if lost:
         (cluster.directory / "etcd/ca.key").unlink()
-    result = cluster.run("add", "etcd", "front_proxy")
+    result = cluster.act("add", "etcd", "front_proxy")
     assert result["expired"] == expired
     assert result["next"] == {"etcd": "drop" if expired else "use", "front_proxy": "use"}
 
@@ -128,3 +133,93 @@ def test_check_mode_shows_all_stages_and_writes_nothing(cluster: Cluster) -> Non
     assert plans[0][0].startswith("make ")
     assert plans[1:] == [["use the new one of etcd"], ["no longer accept the old one of etcd"]]
     assert {path: path.read_bytes() for path in cluster.directory.rglob("*") if path.is_file()} == before
+
+
+# --- steps that cannot be undone ---------------------------------------------------------------------------------------
+
+STAGES = ("add", "use", "drop", "end")
+AT_ONCE = {"token_seconds": 0}
+READERS = {"kubernetes": "kubelet", "etcd": "etcd", "service_account": "kube-apiserver", "encryption": "kube-apiserver"}
+
+
+def prepared(cluster: Cluster, name: str, stage: str) -> None:
+    """Carry out the stages before this one. The hosts have not got the last of them."""
+    *earlier, last = STAGES[: STAGES.index(stage)]
+    for one in earlier:
+        assert cluster.run(one, name, arguments=AT_ONCE)["rotated"] == [name]
+    assert cluster.act(last, name, arguments=AT_ONCE)["rotated"] == [name]
+
+
+@pytest.mark.parametrize("stage", STAGES[1:])
+@pytest.mark.parametrize("name", READERS)
+def test_stage_waits_until_all_processes_run_with_the_one_before(cluster: Cluster, name: str, stage: str) -> None:
+    prepared(cluster, name, stage)
+    before = cluster.files()
+    without_files = cluster.act(stage, name, arguments=AT_ONCE)
+    assert without_files["failed"]
+    assert "is outdated" in without_files["msg"]
+    cluster.hosts.apply(leave_out={"m2": [READERS[name]]})
+    without_restart = cluster.act(stage, name, arguments=AT_ONCE)
+    assert without_restart["failed"]
+    assert without_restart["behind"] == {"m2": [f"{READERS[name]} runs with other files"]}
+    assert f"m2: {READERS[name]} runs with other files" in without_restart["msg"]
+    assert cluster.files() == before
+    cluster.hosts.apply()
+    assert "failed" not in cluster.act(stage, name, arguments=AT_ONCE)
+    assert cluster.files() != before
+
+
+@pytest.mark.parametrize("stage", STAGES[1:])
+def test_stage_of_the_front_proxy_waits_for_its_files(cluster: Cluster, stage: str) -> None:
+    prepared(cluster, "front_proxy", stage)
+    assert sorted(cluster.act(stage, "front_proxy")["behind"]) == ["m1", "m2", "m3"]
+    cluster.hosts.install()
+    assert "failed" not in cluster.act(stage, "front_proxy")
+
+
+def test_only_what_has_this_stage_next_is_checked(cluster: Cluster) -> None:
+    """An interrupted run begins with the first stage again."""
+    prepared(cluster, "etcd", "drop")
+    assert [cluster.act(stage, "etcd").get("failed") for stage in STAGES] == [None, None, True, None]
+
+
+def test_check_mode_names_the_hosts_that_are_behind(cluster: Cluster) -> None:
+    prepared(cluster, "etcd", "use")
+    cluster.hosts.apply(leave_out={"m3": ["etcd"]})
+    before = cluster.files()
+    result = cluster.act("use", "etcd", check_mode=True)
+    assert (result["changed"], result["behind"]) == (True, {"m3": ["etcd runs with other files"]})
+    assert "m3: etcd runs with other files" in result["warnings"][0]
+    assert cluster.files() == before
+
+
+@pytest.mark.parametrize(
+    "damage",
+    [
+        pytest.param(lambda directory: (directory / "etcd/ca.key").unlink(), id="without key"),
+        pytest.param(lambda directory: expire(directory, "etcd"), id="expired"),
+    ],
+)
+def test_ca_that_cannot_sign_is_replaced(cluster: Cluster, damage: Callable[[Path], None]) -> None:
+    old = cluster.hosts.store().trusted("etcd")
+    damage(cluster.directory)
+    assert [cluster.run(stage, "etcd").get("msg") for stage in STAGES] == [None] * 4
+    assert old not in cluster.hosts.store().trusted("etcd")
+    assert not (cluster.directory / "rotation.json").exists()
+
+
+def expire(directory: Path, name: str) -> None:
+    long_ago = datetime.datetime.now(tz=datetime.timezone.utc) - datetime.timedelta(days=20)
+    certificate = _x509.make_authority(name, _authority.AuthorityStore(str(directory)).signer(name)[1], days=10, now=long_ago)
+    for file in ("ca.crt", "trusted.crt"):
+        (directory / name / file).write_text(_x509.bundle_pem([certificate]), encoding="ascii")
+
+
+@pytest.mark.parametrize(("name", "variable"), [("encryption", "rotate_encryption"), ("service_account", "rotate_tokens")])
+def test_key_is_not_dropped_if_nothing_was_read_about_its_use(cluster: Cluster, name: str, variable: str) -> None:
+    for stage in ("add", "use"):
+        cluster.run(stage, name)
+    before = cluster.files()
+    skipped: dict[str, Any] = {variable: {"skipped": True}}
+    assert variable in cluster.act("drop", name, key_age=4000, **skipped)["msg"]
+    assert cluster.files() == before

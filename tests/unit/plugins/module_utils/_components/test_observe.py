@@ -287,3 +287,28 @@ def test_host_and_control_node_make_the_same_plan(web: Component, systemctl: Sys
     # Each observation calculates the start time from two clocks, so it can differ slightly.
     unit = dataclasses.replace(on_control_node.unit, started=on_host.unit.started)
     assert _plan.plan(web, dataclasses.replace(on_control_node, unit=unit)) == _plan.plan(web, on_host)
+
+
+@pytest.mark.usefixtures("systemctl")
+@pytest.mark.parametrize(
+    ("file", "content", "named"),
+    [
+        pytest.param(
+            "encryption.yaml",
+            "- providers:\n  - secretbox:\n      keys:\n      - name: key-b\n        secret: c2VjcmV0\n      - name: '1'\n        secret: eA==\n"
+            * 2,
+            ["key-b", "1"],
+            id="encryption keys",
+        ),
+        pytest.param("haproxy.cfg", f"backend api\n    # SHA-256 of the CAs: {'a1' * 32}\n", ["a1" * 32], id="bundle of the load balancer"),
+    ],
+)
+def test_names_of_keys_are_observed_without_their_secrets(
+    file: str, content: str, named: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(_observe, "KEY_NAMES", {str(tmp_path / Path(path).name): pattern for path, pattern in _observe.KEY_NAMES.items()})
+    for name in (file, "other"):
+        (tmp_path / name).write_text(content)
+    records = {"web": {"files": [str(tmp_path / file)]}, "other": {"files": [str(tmp_path / "other")]}}
+    observed = _observe.observe(records, records, _files.Digests())["components"]
+    assert (observed["web"]["named_keys"], observed["other"]["named_keys"]) == (named, [])

@@ -1,0 +1,53 @@
+"""The table of the files that a rotation changes agrees with the roles that install them."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _host_files
+
+ROLES = Path(__file__).resolve().parents[5] / "roles"
+VARIABLES: dict[str, Any] = {
+    name: value
+    for path in ROLES.glob("*/vars/**/*.yml")
+    for name, value in (yaml.safe_load(path.read_text(encoding="utf-8")) or {}).items()
+}
+COMPONENTS = {
+    entry["name"]: entry
+    for name, value in VARIABLES.items()
+    if name.endswith("_components") and isinstance(value, list)
+    for entry in value
+    if isinstance(entry, dict) and "unit_template" in entry
+}
+
+
+def test_certificates_are_those_of_the_role() -> None:
+    of_role = {kind: {one["path"]: one["authority"] for one in entries} for kind, entries in VARIABLES["__pki_certificates"].items()}
+    assert of_role == _host_files.CERTIFICATES
+
+
+def test_bundles_are_those_of_the_role() -> None:
+    trust = VARIABLES["__pki_trust"]
+    of_role = {kind: {one["path"]: one["authorities"] for one in entries} for kind, entries in trust.items()}
+    assert of_role == {kind: {path: [name] for path, name in paths.items()} for kind, paths in _host_files.BUNDLES.items()}
+    assert {one["path"] for entries in trust.values() for one in entries if one.get("chain")} == {_host_files.KUBERNETES_CHAIN}
+
+
+def test_readers_are_the_components_with_a_bundle_or_key_among_their_inputs() -> None:
+    rotated = {path for table in (_host_files.BUNDLES, _host_files.KEYS) for paths in table.values() for path in paths}
+    of_roles = {("flanneld", frozenset(paths)) for paths in VARIABLES["__flannel_store_watch"].values()}
+    for name, component in COMPONENTS.items():
+        watch, files = (value if isinstance(value, list) else [] for value in (component.get("watch"), component.get("files")))
+        inputs = {*watch, *(file["path"] for file in files if file.get("restart", True) and file["path"] in rotated)}
+        if inputs & rotated:
+            of_roles.add((name, frozenset(inputs)))
+    assert of_roles == {(name, frozenset(paths)) for readers in _host_files.READERS.values() for name, paths in readers.items()}
+
+
+def test_hosts_report_the_keys_that_these_files_name() -> None:
+    assert set(_observe.KEY_NAMES) == {_host_files.ENCRYPTION_CONFIG, _host_files.LOAD_BALANCER_CONFIG}
+    assert [file["path"] for file in COMPONENTS[_host_files.LOAD_BALANCER]["files"] if file["reload"]] == [_host_files.LOAD_BALANCER_CONFIG]
