@@ -14,7 +14,15 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _moved_members, _plan, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _authority,
+    _authority_apply,
+    _moved_members,
+    _plan,
+    _rotation,
+    _rotation_repair,
+    _x509,
+)
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "pki_directory": {"type": "path", "required": True},
@@ -47,7 +55,8 @@ class ActionModule(ActionBase):
         settings = _authority_apply.Settings(passphrase=arguments["passphrase"], days=arguments["days"], key_type=arguments["key_type"])
         maker = _authority_apply.AuthorityMaker(store, settings)
         observed = _observation.of_hosts(arguments["hosts"], task_vars["hostvars"], run=_observation.run_of(task_vars))
-        if moved := _moved_members.problem(task_vars.get("cluster_topology") or EMPTY_TOPOLOGY, observed):
+        topology = task_vars.get("cluster_topology") or EMPTY_TOPOLOGY
+        if moved := _moved_members.problem(topology, observed):
             return {"failed": True, "msg": moved}
         hosts = {name: one.get("certificates") for name, one in observed.items()}
         _authority.refuse_foreign(store, {name: certificates or {} for name, certificates in hosts.items()})
@@ -57,7 +66,12 @@ class ActionModule(ActionBase):
             _authority_apply.refuse_lost(maker, store, hosts)
         if steps and not self._task.check_mode:
             steps = maker.carry_out()
-        words = [step.words for step in steps]
+        members = {name: one for name, one in observed.items() if name in topology["hosts"]}
+        repair = _rotation_repair.plan(_rotation.Rotation(store, settings), _rotation_repair.find(store, topology, members))
+        for step in () if self._task.check_mode else repair.steps.values():
+            step.do()
+        warnings += filter(None, [*repair.warnings, repair.downtime])
+        words = [step.words for step in (*steps, *repair.steps.values())]
         return {
             "changed": bool(words),
             "plan": words,

@@ -22,11 +22,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _host_files,
     _rotation,
     _rotation_progress,
+    _rotation_repair,
     _x509,
 )
 
 END = "end"
 ARGUMENT_SPEC: dict[str, Any] = {
+    "accept_downtime": {"type": "bool", "default": False},
     "ignore_outdated_clients": {"type": "bool", "default": False},
     "names": {"type": "list", "elements": "str", "choices": list(_rotation.NAMES), "required": True},
     "key_type": {"type": "str", "choices": list(_model.KEY_TYPES), "default": _model.KEY_TYPES[0]},
@@ -77,7 +79,10 @@ class ActionModule(ActionBase):
         settings = _authority_apply.Settings(passphrase=arguments["passphrase"], days=arguments["days"], key_type=arguments["key_type"])
         rotation = _rotation.Rotation(store, settings, expired=_without_renewal(store, observed.values()))
         stage, names = arguments["stage"], arguments["names"]
-        due, postponed = rotation.ending(names) if stage == END else rotation.due(names, stage), ""
+        cut_off = _rotation_repair.find(store, topology, observed) if stage == _rotation.ADD else []
+        repair = self._repair(_rotation_repair.plan(rotation, cut_off), accept_downtime=arguments["accept_downtime"])
+        due = rotation.ending(names) if stage == END else rotation.due([name for name in names if name not in repair.steps], stage)
+        postponed = ""
         # The stage add takes nothing away from a host.
         checked = [] if stage == _rotation.ADD else due
         behind = _rotation_progress.behind(store, topology, observed, names=checked, certificates=stage != _rotation.USE)
@@ -106,16 +111,26 @@ class ActionModule(ActionBase):
             words += _later_words(rotation, [name for name in names if name not in expired or stage == _rotation.DROP], stage)
         else:
             words = [step.words for step in rotation.carry_out(due, stage)]
+        words = [*(step.words for step in repair.steps.values()), *words]
         return {
             "changed": bool(words),
             "rotated": due,
             "expired": expired,
+            "downtime": bool(repair.downtime),
             "postponed": postponed,
             "next": {name: rotation.next_stage(name) for name in names},
             "plan": words,
             "diff": _diff.of_plan(words),
-            **_notes(behind, warnings),
+            **_notes(behind, [*repair.warnings, *warnings]),
         }
+
+    def _repair(self, repair: _rotation_repair.Repair, *, accept_downtime: bool) -> _rotation_repair.Repair:
+        """Carry out the repair of an earlier rotation, and return it."""
+        if repair.downtime and not accept_downtime:
+            raise _authority.AuthorityError(f"Nothing was changed. {repair.downtime}")
+        for step in () if self._task.check_mode else repair.steps.values():
+            step.do()
+        return repair
 
 
 def _notes(behind: Mapping[str, list[str]], warnings: list[str]) -> dict[str, Any]:

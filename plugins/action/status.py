@@ -18,7 +18,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _groups, _snapshots
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation, _rotation_repair
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _plan as _pki_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _model as _status_model
@@ -90,6 +90,7 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
     store = _authority.AuthorityStore(arguments["pki_directory"])
     issuers = {name: store.issuer(name) for name in _pki_model.AUTHORITIES}
     folder = arguments["backup_directory"] or ""
+    observed = {name: _status_model.observation_of(one.get("status_host")) for name, one in variables.items()}
     return _status_model.Facts(
         now=now,
         topology=topology,
@@ -98,6 +99,7 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
         etcd=_status_model.etcd(cluster.get("etcd") or _registered(variables, "status_etcd")),
         authorities={name: issuer.not_after for name, issuer in issuers.items() if issuer},
         rotations=tuple(_rotation.unfinished(store)),
+        cut_off=tuple(_rotation_repair.find(store, topology, observed)),
         snapshot=_status_model.newest_snapshot(os.listdir(folder) if os.path.isdir(folder) else ()),
         settings=_status_model.Settings(
             inventory=inventory_options(task_vars.get("ansible_inventory_sources") or []),

@@ -23,6 +23,8 @@ description:
   - Still include the full chain up to the root in C(ca.crt). Programs that use OpenSSL need it.
   - The module fails if a host has certificates of another authority, or if something is missing that existing hosts depend on.
   - It also fails if the addresses of more than one member of a running etcd cluster have changed. etcd would lose its quorum with the new certificates.
+  - If etcd or an API server runs with a CA that a rotation has dropped, that CA signs the current one again. The result is added to C(ca.crt), so that
+    they can be restarted one at a time. M(quorate.kubernetes.rotation) removes it again.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action

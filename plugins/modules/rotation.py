@@ -24,11 +24,19 @@ description:
     It fails without this result.
   - An old authority also signs the certificate of its successor. So clients that trust only the old one work until the last stage.
   - If an authority has expired, V(add) also uses the new one, because nothing works with the old one any more.
+  - V(add) first repairs an earlier rotation that dropped a CA while etcd or an API server still ran with it. That CA signs the current one again, and
+    V(drop) is the next stage of this authority.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action
   - quorate.kubernetes._internal
 options:
+  accept_downtime:
+    description:
+      - With O(stage=add), go on although an earlier rotation can only be repaired by stopping etcd and all API servers. See RV(downtime).
+      - Without it, the module fails in this case.
+    type: bool
+    default: false
   days:
     description:
       - Validity of a new authority in days.
@@ -110,6 +118,10 @@ behind:
   returned: success, and if the module fails because of them
   type: dict
   sample: {m2: [etcd runs with other files]}
+downtime:
+  description: Whether etcd and all API servers have to be stopped, because they run with a dropped CA of etcd that cannot sign the current one.
+  returned: success, except with O(stage=end)
+  type: bool
 expired:
   description: The authorities that had expired before this task.
   returned: success

@@ -46,6 +46,11 @@ ETCD_ARGUMENTS: dict[str, Any] = {
 READY = "/readyz?exclude=data_corruption"
 LIVE = "/livez"
 
+UNKNOWN_CA = (
+    "Members reject the certificate of this host, because they do not know its CA. They may still have a quorum, so do not restart them. If a rotation "
+    "has replaced the CA, run the playbook rotate_ca, which repairs the cluster."
+)
+
 PROBE_SECONDS = 2.5
 COMMAND_SECONDS = 10.0
 POLL_SECONDS = 0.25
@@ -110,9 +115,9 @@ class EtcdClient:
             if answer.status == 200:
                 return endpoint
             causes.append(f"{endpoint}: {_cause(answer)}")
-        raise NoQuorumError(
-            f"No member of etcd answers through the quorum ({'; '.join(causes)}). Either quorum is lost, or this host cannot reach the members."
-        )
+        listed = "; ".join(causes)
+        reason = UNKNOWN_CA if "UNKNOWN_CA" in listed else "Either quorum is lost, or this host cannot reach the members."
+        raise NoQuorumError(f"No member of etcd answers through the quorum ({listed}). {reason}")
 
     def reachable(self) -> bool:
         """Whether the cluster can be reached. In check mode on new hosts there is neither a cluster nor a certificate."""

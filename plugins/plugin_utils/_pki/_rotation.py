@@ -138,6 +138,27 @@ class Rotation:
         """Whether the old authority signs the certificate of the new one. If not, clients that know only the old one are rejected from C(use) on."""
         return self._link(authority) is not None
 
+    def link_again(self, authority: str, former: x509.Certificate) -> AuthorityStep | None:
+        """The step that takes an authority back to the stage C(use), for programs that trust only a former CA. None if that CA cannot sign."""
+        signing, key = self._certificates(authority, CERTIFICATE)[0], self._store.read_key(f"{authority}/{FORMER_KEY}")
+        has_key = key is not None and _x509.public_digest(key.public_key()) == _x509.public_digest(former.public_key())
+        is_valid = min(former.not_valid_after_utc, signing.not_valid_after_utc) > datetime.datetime.now(tz=datetime.timezone.utc)
+        # Programs send no certificate whose subject is also its issuer.
+        usable = has_key and is_valid and former.subject != signing.subject
+        link = _x509.cross_sign(signing, issuer=former, key=key) if key and usable else None
+        if link is None:
+            return None
+        return self._step("add what the former CA signed to", f"{authority}/{CERTIFICATE}", partial(self._add_link, authority, link))
+
+    def _add_link(self, authority: str, link: x509.Certificate) -> None:
+        with _local.locked(self._store.path(_authority_apply.LOCK)):
+            self._store.forget()
+            # A later rotation may have begun already.
+            if self._running().get(authority) != ADD:
+                self._write_running({**self._running(), authority: USE})
+            signing, *above = self._certificates(authority, CERTIFICATE)
+            self._write_certificates(f"{authority}/{CERTIFICATE}", [signing, link, *above])
+
     def old_encryption_keys(self) -> list[str]:
         """Names of the keys that no longer encrypt, but may be needed to read older values."""
         return [key["name"] for key in self._store.encryption_entries()[1:]] if self.next_stage(ENCRYPTION) == DROP else []
@@ -149,7 +170,10 @@ class Rotation:
         if new:
             return USE if new[0] in self._store.trusted_certificates(authority) else ADD
         old = self._former(authority)
-        return DROP if any(entry in old for entry in self._store.trusted_certificates(authority)) else ADD
+        chain = self._certificates(authority, CERTIFICATE)
+        # After a repair, only the link is left of the old authority.
+        linked = any(entry.subject == chain[0].subject and _x509.issued(entry, one) for entry in chain[1:] for one in old)
+        return DROP if linked or any(entry in old for entry in self._store.trusted_certificates(authority)) else ADD
 
     def _former(self, authority: str) -> list[x509.Certificate]:
         """The earlier authorities. If one of them signs again, it is not among them."""

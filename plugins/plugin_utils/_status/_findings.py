@@ -73,7 +73,7 @@ def findings(facts: Facts) -> list[Finding]:
     """All problems of the cluster: what is broken first, then in the order of the categories."""
     if facts.hosts and not any(host.problem or host.units for host in facts.hosts.values()):
         return [Finding(BROKEN, INVENTORY, "the cluster is not built yet", _playbook(facts, "site"), tuple(facts.hosts))]
-    found = [*_unobserved(facts), *_stopped(facts)]
+    found = [*_unobserved(facts), *_stopped(facts), *_cut_off(facts)]
     # A problem is reported once, with its cause. So the next checks leave out the hosts that have been reported for their category.
     for check, category in ((_etcd, ETCD), (_api, API), (_nodes, NODES)):
         reported = {host for one in found if one.state == BROKEN and category in (one.category, *one.also) for host in one.hosts}
@@ -183,6 +183,14 @@ def _stopped(facts: Facts) -> Iterator[Finding]:
         # A node does not stay ready without its network or its load balancer.
         also = (NODES,) if category in (NETWORK, LOAD_BALANCERS) and unready.intersection(names) else ()
         yield Finding(BROKEN, category, what, _ssh(facts, names, f"systemctl status {component}"), names, also=also)
+
+
+def _cut_off(facts: Facts) -> Iterator[Finding]:
+    """Processes that reject the certificates of a new CA. Members that cannot be queried for this reason may still have a quorum."""
+    for one in facts.cut_off:
+        hosts = tuple(sorted({name for names in one.hosts.values() for name in names}))
+        first, *others = (COMPONENT_CATEGORIES[component] for component in one.hosts)
+        yield Finding(BROKEN, first, str(one), _playbook(facts, "rotate_ca"), hosts, also=(*others, CERTIFICATES))
 
 
 # --- etcd, API, nodes --------------------------------------------------------------------------------------------------

@@ -18,7 +18,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair, _x509
 
 KEYS = {
     "/etc/kubernetes/kube-apiserver/encryption.yaml": "encryption",
@@ -194,6 +194,7 @@ class Facts:
         etcd: the state of etcd.
         authorities: expiry of each CA, in seconds since the epoch.
         rotations: CAs and keys whose rotation has not ended.
+        cut_off: processes that run with a CA that a rotation has dropped.
         snapshot: time of the newest snapshot on the control node, in seconds since the epoch; 0 if there is none.
         settings: settings of the inventory.
     """
@@ -205,6 +206,7 @@ class Facts:
     etcd: Etcd
     authorities: Mapping[str, float] = dataclasses.field(default_factory=dict)
     rotations: tuple[str, ...] = ()
+    cut_off: tuple[_rotation_repair.CutOff, ...] = ()
     snapshot: float = 0.0
     settings: Settings = dataclasses.field(default_factory=Settings)
 
@@ -247,10 +249,15 @@ def newest_snapshot(names: Iterable[Any]) -> float:
     return max((time_of(name, "%Y%m%dT%H%M%SZ.db") for name in names), default=0.0)
 
 
+def observation_of(result: Any) -> Mapping[str, Any]:
+    """The observation in the registered result of host_facts. Empty if the task has failed."""
+    return _mapping(_mapping(_mapping(result).get("ansible_facts")).get("host_observation"))
+
+
 def host(result: Any, *, login: str) -> Host:
     """Convert the registered result of host_facts, whose observation HostAction has validated."""
     result = _mapping(result)
-    observation = _mapping(_mapping(result.get("ansible_facts")).get("host_observation"))
+    observation = observation_of(result)
     if not observation:
         return Host(login, problem=text(result.get("msg")) or "it returned nothing", unreachable=bool(result.get("unreachable")))
     etcd, files = observation.get("etcd") or {}, observation["files"]

@@ -11,6 +11,9 @@ rotate_token_seconds: 3700
 # Whether to go on although pods or users may know only the old CA. They lose access to the API then.
 rotate_ignore_outdated_clients: false
 
+# Whether etcd and all API servers may stop together, if nothing else repairs a rotation that did not restart them.
+rotate_accept_downtime: false
+
 # Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
 rotate_pki_directory: "{{ pki_directory | default(inventory_dir ~ '/pki') }}"
 rotate_pki_passphrase: "{{ pki_passphrase | default('') }}"

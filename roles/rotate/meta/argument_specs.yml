@@ -39,6 +39,12 @@ argument_specs:
           - Whether to go on although pods or users may know only the old CA. They lose access to the API then.
         type: bool
         default: false
+      rotate_accept_downtime:
+        description:
+          - Whether etcd and all API servers may stop together, if nothing else repairs a rotation that did not restart them.
+          - This is needed only if the key of the former CA of etcd is not in the folder of the CAs.
+        type: bool
+        default: false
       rotate_pki_directory:
         description:
           - Folder of the CAs on the control node.

@@ -1,8 +1,9 @@
 ---
-- name: Find CAs that have expired
+- name: Find CAs that no longer work
   quorate.kubernetes.rotation:
     names: "{{ __rotate_chosen }}"
     stage: "{{ __rotate_stage }}"
+    accept_downtime: "{{ rotate_accept_downtime }}"
     pki_directory: "{{ rotate_pki_directory }}"
     passphrase: "{{ rotate_pki_passphrase }}"
   # It only reads: the next tasks stop programs before the CAs change.
@@ -16,22 +17,24 @@
 
 # API servers and members of etcd read the CAs only when they start. After these have expired, they accept each other again only when all of them have
 # restarted. So they could not be restarted one at a time. They are removed, so that none starts with the old CA if this run is interrupted.
-- name: Stop the control plane if its CAs have expired
+# The same holds if they run with a dropped CA of etcd whose key is lost.
+- name: Stop the control plane if its CAs no longer work
   ansible.builtin.include_role:
     name: quorate.kubernetes.restore
     tasks_from: stop_control_plane
-  when: "'kubernetes' in __rotate_expired or 'etcd' in __rotate_expired"
+  when: "'kubernetes' in __rotate_expired or __rotate_stops_etcd"
 
-- name: Stop etcd if its CA has expired
+- name: Stop etcd if its CA no longer works
   ansible.builtin.include_role:
     name: quorate.kubernetes.restore
     tasks_from: stop_etcd
-  when: "'etcd' in __rotate_expired"
+  when: __rotate_stops_etcd
 
 - name: "Change the files on the control node: {{ __rotate_stage }}"
   quorate.kubernetes.rotation:
     names: "{{ __rotate_chosen }}"
     stage: "{{ __rotate_stage }}"
+    accept_downtime: "{{ rotate_accept_downtime }}"
     ignore_outdated_clients: "{{ rotate_ignore_outdated_clients }}"
     token_seconds: "{{ rotate_token_seconds }}"
     pki_directory: "{{ rotate_pki_directory }}"

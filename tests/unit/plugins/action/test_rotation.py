@@ -10,9 +10,9 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.action import rotation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
-from tests.unit.plugins.plugin_utils._pki.hosts import Hosts
+from ansible_collections.quorate.kubernetes.plugins.action import authorities, rotation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation, _x509
+from tests.unit.plugins.plugin_utils._pki.hosts import SETTINGS, Hosts
 
 
 class Cluster:
@@ -223,3 +223,51 @@ def test_key_is_not_dropped_if_nothing_was_read_about_its_use(cluster: Cluster, 
     skipped: dict[str, Any] = {variable: {"skipped": True}}
     assert variable in cluster.act("drop", name, key_age=4000, **skipped)["msg"]
     assert cluster.files() == before
+
+
+# --- repair ------------------------------------------------------------------------------------------------------------
+
+
+@pytest.fixture
+def ahead(cluster: Cluster) -> Cluster:
+    """A cluster after a rotation of the CA of etcd that has restarted nothing."""
+    earlier = _rotation.Rotation(cluster.hosts.store(), SETTINGS)
+    for stage in _rotation.STAGES:
+        earlier.carry_out(["etcd"], stage)
+    earlier.end(["etcd"])
+    cluster.hosts.install()
+    return cluster
+
+
+def test_same_stages_finish_a_rotation_that_restarted_nothing(ahead: Cluster) -> None:
+    before = ahead.files()
+    preview = ahead.act("add", "etcd", check_mode=True)
+    assert ahead.files() == before
+    repaired = ahead.act("add", "etcd")
+    assert (repaired["changed"], repaired["rotated"], repaired["plan"]) == (True, [], preview["plan"])
+    assert "etcd on m1, m2, m3" in repaired["warnings"][0]
+    ahead.hosts.install()
+    assert not ahead.act("add", "etcd")["changed"], "an interrupted repair must not begin another rotation"
+    assert ahead.act("drop", "etcd")["failed"]
+    ahead.hosts.apply()
+    assert [ahead.run(stage, "etcd")["rotated"] for stage in STAGES] == [[], [], ["etcd"], []]
+    assert ahead.files() == before
+
+
+def test_repair_without_the_former_key_needs_consent_to_downtime(ahead: Cluster) -> None:
+    (ahead.directory / "etcd/former.key").unlink()
+    before = ahead.files()
+    assert "rotate_accept_downtime=true" in ahead.act("add", "etcd")["msg"]
+    assert ahead.files() == before
+    assert ahead.act("add", "etcd", check_mode=True, arguments={"accept_downtime": True})["downtime"]
+
+
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_module_authorities_repairs_it_too(ahead: Cluster, *, check_mode: bool) -> None:
+    """So the playbook site brings the cluster back."""
+    arguments = {"pki_directory": str(ahead.directory), "hosts": ahead.hosts.topology["in_use"]}
+    task = mock.MagicMock(check_mode=check_mode, async_val=0, diff=False, args=arguments)
+    action = authorities.ActionModule(task, mock.MagicMock(), mock.MagicMock(), None, None, None)
+    hostvars = {name: {"ansible_facts": {"host_observation": one}} for name, one in ahead.hosts.observations.items()}
+    assert action.run(None, {"cluster_topology": {**ahead.hosts.topology, "etcd": []}, "hostvars": hostvars})["changed"]
+    assert len(ahead.hosts.store().certificates("etcd/ca.crt")) == (1 if check_mode else 2)

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import dataclasses
 from typing import Any
+from unittest import mock
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _findings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Addon, Certificate, Etcd, Member, Server
 
@@ -285,3 +287,12 @@ def test_what_could_not_be_checked_is_not_healthy() -> None:
     lost = facts(hosts={"m3": UNREACHABLE}, members={"m3": {"healthy": False}}, nodes={"m3": NOT_READY})
     states = _findings.categories(lost, _findings.findings(lost))
     assert (states["etcd"], states["nodes"], states["api"]) == ("broken", "broken", "healthy")
+
+
+def test_members_with_a_dropped_ca_lead_to_rotate_ca_and_not_to_a_lost_quorum() -> None:
+    cut_off = _rotation_repair.CutOff("etcd", mock.Mock(), {"etcd": list(MASTERS), "kube-apiserver": list(MASTERS)})
+    [finding] = _findings.findings(
+        facts(cut_off=(cut_off,), etcd={"problem": "unknown ca", "members": ()}, servers=dict.fromkeys(MASTERS, "500"))
+    )
+    assert (finding.state, finding.category, finding.hosts) == ("broken", "etcd", tuple(MASTERS))
+    assert finding.command.endswith("quorate.kubernetes.rotate_ca")
