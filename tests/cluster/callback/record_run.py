@@ -92,6 +92,10 @@ class CallbackModule(CallbackBase):
         self._display.log_verbosity = VERBOSITY
         ProcessList(folder / "processes.txt").start()
 
+    def v2_playbook_on_task_start(self, task: Any, *_arguments: object, **_options: object) -> None:
+        # It shows which copy of the collection runs.
+        self._display.display(f"task path: {task.get_path()}", log_only=True)
+
     def v2_runner_on_ok(self, result: Any, **_options: object) -> None:
         # Results are printed only by the stdout callback, and only as far as the verbosity of the screen allows.
         self._display.display(f"{result.host.get_name()}: {json.dumps(result.result, default=str)}", log_only=True)
