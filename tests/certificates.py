@@ -13,6 +13,8 @@ from cryptography.hazmat.primitives.asymmetric.types import CertificateIssuerPri
 from cryptography.x509.oid import NameOID
 
 Validity = tuple[datetime.datetime, datetime.datetime]
+# digitalSignature, keyCertSign and cRLSign
+CA_KEY_USAGE = x509.KeyUsage(True, False, False, False, False, True, True, False, False)
 
 
 def build_certificate(
@@ -33,6 +35,14 @@ def build_certificate(
     for extension in noncritical:
         builder = builder.add_extension(extension, critical=False)
     return builder.sign(signing_key, hashes.SHA256())
+
+
+def key_identifiers(key: ec.EllipticCurvePrivateKey, *, signing_key: ec.EllipticCurvePrivateKey) -> list[x509.ExtensionType]:
+    """The identifiers of subject and issuer. Since Python 3.13, the default TLS context refuses a chain without them."""
+    return [
+        x509.SubjectKeyIdentifier.from_public_key(key.public_key()),
+        x509.AuthorityKeyIdentifier.from_issuer_public_key(signing_key.public_key()),
+    ]
 
 
 def make_key() -> ec.EllipticCurvePrivateKey:

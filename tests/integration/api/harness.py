@@ -56,9 +56,15 @@ class Authority:
         self.folder = folder
         self.key = certificates.make_key()
         self.name = certificates.distinguished_name("kubernetes-ca")
-        extensions = [x509.BasicConstraints(True, None), x509.KeyUsage(True, False, False, False, False, True, True, False, False)]
+        extensions = [x509.BasicConstraints(True, None), certificates.CA_KEY_USAGE]
         self.certificate = certificates.build_certificate(
-            self.name, self.key.public_key(), issuer=self.name, signing_key=self.key, validity=_validity(), critical=extensions
+            self.name,
+            self.key.public_key(),
+            issuer=self.name,
+            signing_key=self.key,
+            validity=_validity(),
+            critical=extensions,
+            noncritical=certificates.key_identifiers(self.key, signing_key=self.key),
         )
         (folder / "kubernetes").mkdir(parents=True)
         self.path = folder / "kubernetes/ca.crt"
@@ -73,7 +79,12 @@ class Authority:
             extensions.append(certificates.alternative_names(address))
         subject = certificates.distinguished_name(common_name, organization)
         certificate = certificates.build_certificate(
-            subject, key.public_key(), issuer=self.name, signing_key=self.key, validity=_validity(), noncritical=extensions
+            subject,
+            key.public_key(),
+            issuer=self.name,
+            signing_key=self.key,
+            validity=_validity(),
+            noncritical=[*extensions, *certificates.key_identifiers(key, signing_key=self.key)],
         )
         paths = self.folder / f"{file}.crt", self.folder / f"{file}.key"
         paths[0].write_bytes(certificates.certificate_pem(certificate))

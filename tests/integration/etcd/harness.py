@@ -63,7 +63,13 @@ class Authority:
         self.folder.mkdir(parents=True, exist_ok=True)
         constraints = x509.BasicConstraints(ca=True, path_length=0)
         certificate = certificates.build_certificate(
-            CA_NAME, self.key.public_key(), issuer=CA_NAME, signing_key=self.key, validity=_validity(), critical=[constraints]
+            CA_NAME,
+            self.key.public_key(),
+            issuer=CA_NAME,
+            signing_key=self.key,
+            validity=_validity(),
+            critical=[constraints, certificates.CA_KEY_USAGE],
+            noncritical=certificates.key_identifiers(self.key, signing_key=self.key),
         )
         self.path.write_bytes(certificates.certificate_pem(certificate))
         return self
@@ -76,7 +82,12 @@ class Authority:
         if addresses:
             extensions.append(certificates.alternative_names(*addresses))
         certificate = certificates.build_certificate(
-            name, key.public_key(), issuer=CA_NAME, signing_key=self.key, validity=_validity(), noncritical=extensions
+            name,
+            key.public_key(),
+            issuer=CA_NAME,
+            signing_key=self.key,
+            validity=_validity(),
+            noncritical=[*extensions, *certificates.key_identifiers(key, signing_key=self.key)],
         )
         (self.folder / f"{file}.crt").write_bytes(certificates.certificate_pem(certificate))
         (self.folder / f"{file}.key").write_bytes(certificates.key_pem(key))
