@@ -139,13 +139,14 @@ topology:
       type: dict
       sample: {port: 6443, local: "https://127.0.0.1:7443", endpoint: "https://192.0.2.11:6443", servers: {m1: "https://192.0.2.11:6443"}}
     hosts:
-      description: Each host by its name.
+      description: Each host by its name. C(peer_url) is its URL as an etcd member, also if it is none.
       returned: success
       type: dict
       sample:
         w1:
           name: w1
           address: 192.0.2.21
+          peer_url: https://192.0.2.21:2380
           kinds: [node, worker]
           zone: a
           region: ""
@@ -176,6 +177,11 @@ topology:
       returned: success
       type: dict
       sample: {m1: "https://192.0.2.11:2379"}
+    etcd_initial_cluster:
+      description: Name and peer URL of each etcd member, as the flag C(--initial-cluster) takes them.
+      returned: success
+      type: str
+      sample: m1=https://192.0.2.11:2380,m2=https://192.0.2.12:2380,m3=https://192.0.2.13:2380
     etcd_spares:
       description: Names of the hosts that may replace an etcd member, sorted.
       returned: success

@@ -28,6 +28,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._mod
 CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane:NoSchedule"
 LOOPBACK = "127.0.0.1"
 ETCD_CLIENT_PORT = 2379
+ETCD_PEER_PORT = 2380
 DNS_INDEX = 10  # by convention the DNS Service has the tenth address of the service network
 SMALLEST_SERVICE_NETWORK = 16
 LARGEST_SERVICE_NETWORK = 1 << 20  # API servers refuse a larger one
@@ -60,10 +61,11 @@ class Requirements:
 
 @dataclasses.dataclass(frozen=True)
 class Host:
-    """A host of the cluster."""
+    """A host of the cluster. Every host has a `peer_url`, because a spare or a former member needs it too."""
 
     name: str
     address: str
+    peer_url: str
     kinds: tuple[str, ...]
     zone: str
     region: str
@@ -107,6 +109,7 @@ class Topology:
     in_use: tuple[str, ...]
     etcd: tuple[str, ...]
     etcd_urls: Mapping[str, str]
+    etcd_initial_cluster: str
     etcd_spares: tuple[str, ...]
     etcd_replaced: Mapping[str, str]
     expelled: Mapping[str, str]
@@ -350,6 +353,7 @@ def topology(inventory: Inventory) -> Topology:
         in_use=tuple(host for host in inventory.hosts if host not in unused_spares),
         etcd=tuple(etcd),
         etcd_urls={host: f"https://{inventory.address(host)}:{ETCD_CLIENT_PORT}" for host in etcd},
+        etcd_initial_cluster=",".join(f"{host}={_peer_url(inventory, host)}" for host in etcd),
         etcd_spares=tuple(inventory.etcd_spares),
         etcd_replaced=dict(inventory.etcd_replaced),
         expelled={one.host: str(one) for one in inventory.expulsions},
@@ -383,6 +387,10 @@ def _api(inventory: Inventory, *, service: str) -> Api:
     )
 
 
+def _peer_url(inventory: Inventory, host: str) -> str:
+    return f"https://{inventory.address(host)}:{ETCD_PEER_PORT}"
+
+
 def _host(inventory: Inventory, host: str) -> Host:
     member, master, worker = host in inventory.etcd, host in inventory.masters, host in inventory.workers
     kinds = {
@@ -401,6 +409,7 @@ def _host(inventory: Inventory, host: str) -> Host:
     return Host(
         name=host,
         address=inventory.address(host),
+        peer_url=_peer_url(inventory, host),
         kinds=tuple(kind for kind, applies in kinds.items() if applies),
         zone=inventory.of(host, "node_zone", ""),
         region=inventory.of(host, "node_region", ""),

@@ -3,7 +3,7 @@
   quorate.kubernetes.etcd_member:
     name: "{{ __etcd_self.name }}"
     peer_urls:
-      - "https://{{ __etcd_self.address }}:2380"
+      - "{{ __etcd_self.peer_url }}"
     endpoints: "{{ __etcd_other_endpoints }}"
     data_directory: "{{ etcd_data_directory }}"
     log_directory: "{{ __etcd_log if etcd_log_directory else omit }}"

@@ -2,7 +2,7 @@
 - name: Decide which members bootstrap a cluster, keep their data, or join
   quorate.kubernetes.etcd_bootstrap:
     data: "{{ __etcd_log }}"
-    cluster: "{{ __etcd_initial_cluster }}"
+    cluster: "{{ cluster_topology.etcd_initial_cluster }}"
     token: "{{ __etcd_token }}"
   # One decision for all members.
   run_once: true

@@ -7,12 +7,10 @@
   quorate.kubernetes.etcd_member:
     name: "{{ __etcd_self.name }}"
     peer_urls:
-      - "{{ __etcd_peer_url }}"
+      - "{{ __etcd_self.peer_url }}"
     endpoints: "{{ __etcd_other_endpoints }}"
     members: "{{ cluster_topology.etcd }}"
-  when: __etcd_peer_url not in (etcd_before_restart.cluster | default({})).members | default([]) | map(attribute='peer_urls') | flatten
-  vars:
-    __etcd_peer_url: "https://{{ __etcd_self.address }}:2380"
+  when: __etcd_self.peer_url not in (etcd_before_restart.cluster | default({})).members | default([]) | map(attribute='peer_urls') | flatten
 
 - name: Restart the member
   quorate.kubernetes.components:

@@ -4,8 +4,8 @@
     path: "{{ etcd_restore_path }}"
     name: "{{ __etcd_self.name }}"
     peer_urls:
-      - "https://{{ __etcd_self.address }}:2380"
-    initial_cluster: "{{ __etcd_initial_cluster }}"
+      - "{{ __etcd_self.peer_url }}"
+    initial_cluster: "{{ cluster_topology.etcd_initial_cluster }}"
     token: "{{ __etcd_token }}"
     data_directory: "{{ etcd_data_directory }}"
     state: restored

@@ -2,7 +2,7 @@
 - name: Remove the members from etcd, one at a time
   quorate.kubernetes.etcd_member:
     name: "{{ item }}"
-    peer_urls: "{{ ['https://' ~ cluster_topology.leaving[item].address ~ ':2380'] if item in cluster_topology.leaving else [] }}"
+    peer_urls: "{{ [cluster_topology.leaving[item].peer_url] if item in cluster_topology.leaving else [] }}"
     endpoints: "{{ cluster_topology.etcd_urls.values() | list }}"
     force: "{{ remove_force | bool }}"
     state: absent

@@ -8,7 +8,7 @@
       quorate.kubernetes.etcd_member:
         name: "{{ inventory_hostname }}"
         # Identifies a member that never started, because it has no name yet.
-        peer_urls: ["https://{{ cluster_topology.hosts[inventory_hostname].address }}:2380"]
+        peer_urls: ["{{ cluster_topology.hosts[inventory_hostname].peer_url }}"]
         endpoint: ""
         endpoints: "{{ __reset_etcd_endpoints }}"
         force: "{{ reset_force }}"

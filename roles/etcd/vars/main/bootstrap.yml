@@ -12,8 +12,4 @@ __etcd_bootstrap:
   new:
     ETCD_INITIAL_CLUSTER_STATE: new
     ETCD_INITIAL_CLUSTER_TOKEN: "{{ etcd_bootstrap_plan.hosts[inventory_hostname].token | default('') }}"
-    ETCD_INITIAL_CLUSTER: "{{ __etcd_initial_cluster }}"
-
-__etcd_initial_cluster: >-
-  {{ cluster_topology.etcd | map('extract', cluster_topology.hosts) |
-     map('quorate.kubernetes.formatted', '{name}=https://{address}:2380') | join(',') }}
+    ETCD_INITIAL_CLUSTER: "{{ cluster_topology.etcd_initial_cluster }}"

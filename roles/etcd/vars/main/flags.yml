@@ -5,8 +5,8 @@ __etcd_flags:
   wal-dir: "{{ __etcd_log if etcd_log_directory else None }}"
   listen-client-urls: "https://{{ __etcd_self.address }}:2379,https://127.0.0.1:2379"
   advertise-client-urls: "https://{{ __etcd_self.address }}:2379"
-  listen-peer-urls: "https://{{ __etcd_self.address }}:2380"
-  initial-advertise-peer-urls: "https://{{ __etcd_self.address }}:2380"
+  listen-peer-urls: "{{ __etcd_self.peer_url }}"
+  initial-advertise-peer-urls: "{{ __etcd_self.peer_url }}"
   # HTTPS needs a client certificate of the CA of etcd, which opens the whole database. So the metrics proxy of this host reads plain HTTP.
   listen-metrics-urls: "{{ 'http' if 'node_metrics' in __etcd_self.kinds else 'https' }}://127.0.0.1:2381"
   client-cert-auth: true

@@ -98,10 +98,12 @@ def test_stacked_cluster() -> None:
     assert result["etcd_spares"] == []
     assert result["in_use"] == ["m1", "m2", "m3", "w1", "w2"]
     assert result["etcd_urls"] == {"m1": "https://192.0.2.11:2379", "m2": "https://192.0.2.12:2379", "m3": "https://192.0.2.13:2379"}
+    assert result["etcd_initial_cluster"] == "m1=https://192.0.2.11:2380,m2=https://192.0.2.12:2380,m3=https://192.0.2.13:2380"
     assert result["api"]["servers"] == {"m1": "https://192.0.2.11:6443", "m2": "https://192.0.2.12:6443", "m3": "https://192.0.2.13:6443"}
     assert result["hosts"]["m1"] == {
         "name": "m1",
         "address": "192.0.2.11",
+        "peer_url": "https://192.0.2.11:2380",
         "kinds": ["etcd", "master", "node"],
         "zone": "a",
         "region": "",
