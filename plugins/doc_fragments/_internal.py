@@ -15,3 +15,9 @@ notes:
   - B(This module is internal.) It is a step of the playbooks of this collection, and relies on the steps before and after it.
     Run or import those playbooks instead of calling it from a playbook of your own.
 """
+
+    FILTER = r"""
+options: {}
+notes:
+  - B(This filter is internal.) It computes a value for a role of this collection, and is not meant for playbooks of your own.
+"""

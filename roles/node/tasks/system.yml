@@ -1,18 +1,18 @@
 ---
 - name: Install missing packages
   ansible.builtin.package:
-    name: "{{ __node_missing_packages }}"
+    name: "{{ __node_lacks.packages }}"
     state: present
     update_cache: true
   # In check mode, apt fails on hosts without python3-apt or without package lists.
-  when: __node_missing_packages | length > 0 and not ansible_check_mode
+  when: __node_lacks.packages | length > 0 and not ansible_check_mode
 
 - name: Accept connections from hosts and pods
   # Ansible has no module for firewalld. This command keeps all other rules, and fails if another zone has the network.
   ansible.builtin.command:
     argv: "{{ ['firewall-cmd', '--zone=trusted', '--add-source=' ~ item.1] + item.0 }}"
   # First until the next boot, then for good. So the next run repeats both if this one is killed between them.
-  loop: "{{ [[], ['--permanent']] | product(__node_blocked_networks) }}"
+  loop: "{{ [[], ['--permanent']] | product(__node_lacks.networks) }}"
   loop_control:
     label: "{{ item.1 }}"
   # In check mode, the last task lists them.
@@ -21,7 +21,7 @@
 
 - name: List what would be prepared
   ansible.builtin.debug:
-    msg: "{{ __node_planned }}"
+    msg: "{{ __node_lacks.plan }}"
   changed_when: true # a real run changes the host
   # A real run does it instead.
-  when: __node_planned | length > 0 and ansible_check_mode
+  when: __node_lacks.plan | length > 0 and ansible_check_mode

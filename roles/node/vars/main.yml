@@ -13,41 +13,10 @@ __node_sysctls:
   fs.inotify.max_user_watches: 524288
 
 __node_kinds: "{{ cluster_topology.hosts[inventory_hostname].kinds }}"
-__node_is_node: "{{ 'node' in __node_kinds }}"
 
-# A host that is only a member of etcd needs openssl for its keys.
-__node_needed_packages: >-
-  {{ (node_packages if __node_is_node else {'openssl': 'openssl'}) | combine({'haproxy': 'haproxy'} if __node_runs_haproxy else {}) }}
-
-__node_runs_haproxy: "{{ (__node_is_node and cluster_topology.api.balanced) or 'node_metrics' in __node_kinds }}"
-
-__node_missing_packages: >-
-  {{ __node_needed_packages | dict2items | selectattr('key', 'in', __node_missing_commands) | map(attribute='value')
-     | map('extract', __node_package_names) | unique }}
-
-# Packages that have another name on this host than in Debian.
-__node_package_names: >-
-  {{ dict(__node_needed_packages.values() | zip(__node_needed_packages.values())) | combine(__node_red_hat_names if __node_is_red_hat else {}) }}
-__node_is_red_hat: "{{ ansible_facts.host_observation.probes['/etc/redhat-release'] == 'filled' }}"
-__node_red_hat_names:
-  conntrack: conntrack-tools
-  iptables: iptables-nft
-  mount: util-linux
-
-__node_missing_commands: "{{ ansible_facts.host_observation.commands | dict2items | rejectattr('value') | map(attribute='key') }}"
-
-__node_runs_firewalld: "{{ 'firewalld' in ansible_facts.host_observation.unmanaged_services }}"
-
-# Networks whose connections the host would still block. The zone trusted accepts all connections.
-__node_blocked_networks: >-
-  {{ (([cluster_topology.networks.pods] if __node_is_node else []) + node_firewall_networks if __node_runs_firewalld and node_firewall_networks else [])
-     | reject('in', __node_trusted_sources) }}
-__node_trusted_sources: >-
-  {{ (ansible_facts.host_observation.contents['/etc/firewalld/zones/trusted.xml'] or '') | regex_findall('address="([^"]+)"') }}
-
-__node_planned: >-
-  {{ (['Packages to install: ' ~ __node_missing_packages | join(', ')] if __node_missing_packages else []) +
-     (['Networks for firewalld to accept: ' ~ __node_blocked_networks | join(', ')] if __node_blocked_networks else []) }}
+__node_lacks: >-
+  {{ cluster_topology | quorate.kubernetes.host_preparation(
+       host=inventory_hostname, observation=ansible_facts.host_observation, packages=node_packages, networks=node_firewall_networks) }}
 
 node_components: >-
   {{ (__node_module_components if ansible_facts.host_observation.kernel.modules and node_modules else []) + __node_setting_components }}

@@ -20,19 +20,13 @@ __container_runtime_common: >-
 __container_runtime_image_source: >-
   {{ artifacts_images | default('archives' if artifacts_source | default('official') == 'directory' else 'registry') }}
 
-__container_runtime_folder: "{{ cluster_topology.binaries.kubernetes | dirname | dirname }}"
-
 __container_runtime_archives: >-
-  {{ [__container_runtime_folder ~ '/pause/' ~ cluster_topology.versions.pause ~ '/pause.tar',
-      __container_runtime_folder ~ '/coredns/' ~ cluster_topology.versions.coredns ~ '/coredns.tar'] +
-     ([__container_runtime_folder ~ '/metrics_server/' ~ cluster_topology.versions.metrics_server ~ '/metrics_server.tar']
-      if 'metrics_server' in cluster_topology.hosts[inventory_hostname].kinds else [])
-     if __container_runtime_image_source == 'archives' else [] }}
+  {{ cluster_topology | quorate.kubernetes.image_archives(host=inventory_hostname) if __container_runtime_image_source == 'archives' else [] }}
 
 # Imports an image archive. CRI-O has no such command. Without --local, ctr sends it in small pieces, with three times the processor time.
-__container_runtime_import: >-
-  {{ cluster_topology.binaries.docker ~ '/docker --host unix:///run/docker.sock load --input' if container_runtime_name == 'docker' else
-     cluster_topology.binaries.containerd ~ '/ctr --namespace k8s.io images import --local' }}
+__container_runtime_import: "{{ __container_runtime_docker_import if container_runtime_name == 'docker' else __container_runtime_ctr_import }}"
+__container_runtime_docker_import: "{{ cluster_topology.binaries.docker }}/docker --host unix:///run/docker.sock load --input"
+__container_runtime_ctr_import: "{{ cluster_topology.binaries.containerd }}/ctr --namespace k8s.io images import --local"
 
 __container_runtime_images:
   - name: container-images

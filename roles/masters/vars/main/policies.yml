@@ -93,12 +93,7 @@ __masters_audit_policy:
 __masters_encryption_config:
   apiVersion: apiserver.config.k8s.io/v1
   kind: EncryptionConfiguration
-  # The first provider writes, and all of them read. The first entry that includes a resource counts.
-  # Without the entry *.*, an API server could not read encrypted values of resources that it does not encrypt itself. While a change of the list is
-  # rolled out, another API server writes them. After a resource was removed from the list, they stay in etcd until rotate_keys has decrypted them.
-  resources: >-
-    {{ ([{'resources': __masters_encrypted, 'providers': __masters_encryption_providers}] if __masters_encrypted else []) +
-       ([{'resources': ['*.*'], 'providers': __masters_encryption_providers | reverse | list}] if '*.*' not in __masters_encrypted else []) }}
+  resources: "{{ __masters_encrypted | quorate.kubernetes.encryption_resources(providers=__masters_encryption_providers) }}"
 __masters_encrypted: "{{ masters_encrypted_resources if masters_encryption | bool else [] }}"
 __masters_encryption_providers:
   - secretbox:

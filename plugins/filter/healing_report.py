@@ -1,0 +1,105 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: healing_report
+short_description: Tell the user what the playbook heal has done
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - The report names the spares, and what is left to do.
+extends_documentation_fragment:
+  - quorate.kubernetes._internal.filter
+positional: _input
+options:
+  _input:
+    description:
+      - The spare of each replaced member.
+    type: dict
+    required: true
+  directory:
+    description:
+      - The directory of the inventory.
+    type: str
+    required: true
+  advice:
+    description:
+      - How to change the inventory.
+    type: list
+    elements: str
+    required: true
+  unreachable_masters:
+    description:
+      - Masters that did not answer.
+    type: list
+    elements: str
+    required: true
+  differing_masters:
+    description:
+      - Masters whose API servers were not restarted, because they have other changes too.
+    type: list
+    elements: str
+    required: true
+  check_mode:
+    description:
+      - Whether the run only shows what it would do.
+    type: bool
+    required: true
+"""
+
+EXAMPLES = r"""
+report: >-
+  {{ {'m3': 's1'} | quorate.kubernetes.healing_report(directory=inventory_dir, advice=[], unreachable_masters=[], differing_masters=[], check_mode=false) }}
+"""
+
+RETURN = r"""
+_value:
+  description: The paragraphs of the report.
+  type: list
+  elements: str
+  sample: ["etcd is healed: s1 has taken the place of m3.", "Reset a replaced host before you use it again."]
+"""
+
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _replacement
+
+
+def healing_report(
+    _input: Mapping[str, str],
+    *,
+    directory: str,
+    advice: Sequence[str],
+    unreachable_masters: Sequence[str],
+    differing_masters: Sequence[str],
+    check_mode: bool,
+) -> list[str]:
+    outcome = "etcd would be healed so" if check_mode else "etcd is healed"
+    places = ", ".join(f"{spare} has taken the place of {member}" for member, spare in _input.items())
+    done = (
+        f"{outcome}: {places}. {directory}/{_replacement.FILE} records it, and every playbook reads that file. Keep it with the inventory. "
+        "Change the inventory accordingly when you have time:"
+    )
+    then = "Reset a replaced host before you use it again."
+    if unreachable_masters:
+        then += (
+            f" {', '.join(unreachable_masters)} did not answer, so no API server was restarted. They use the remaining members. "
+            "Run site when all masters are reachable, or remove those that are dead."
+        )
+    elif differing_masters:
+        then += (
+            f" Run site: the API servers of {', '.join(differing_masters)} were not restarted with the new member, "
+            "because these hosts also differ from the inventory in other ways."
+        )
+    return [done, *advice, then]
+
+
+class FilterModule:
+    """The filter healing_report."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        return {"healing_report": healing_report}

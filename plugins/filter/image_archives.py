@@ -1,0 +1,58 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: image_archives
+short_description: List the image archives that a node imports
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - The role artifacts puts these archives on the node if images do not come from a registry.
+extends_documentation_fragment:
+  - quorate.kubernetes._internal.filter
+positional: _input
+options:
+  _input:
+    description:
+      - The fact C(cluster_topology).
+    type: dict
+    required: true
+  host:
+    description:
+      - Name of the host in the inventory.
+    type: str
+    required: true
+"""
+
+EXAMPLES = r"""
+archives: "{{ cluster_topology | quorate.kubernetes.image_archives(host=inventory_hostname) }}"
+"""
+
+RETURN = r"""
+_value:
+  description: Paths on the node.
+  type: list
+  elements: str
+  sample: [/opt/quorate/pause/3.10/pause.tar, /opt/quorate/coredns/1.14.7/coredns.tar]
+"""
+
+from collections.abc import Callable, Mapping
+from typing import Any
+
+
+def image_archives(_input: Mapping[str, Any], *, host: str) -> list[str]:
+    folder = _input["binaries"]["kubernetes"].rsplit("/", 2)[0]
+    images = ["pause", "coredns"]
+    if "metrics_server" in _input["hosts"][host]["kinds"]:
+        images.append("metrics_server")
+    return [f"{folder}/{image}/{_input['versions'][image]}/{image}.tar" for image in images]
+
+
+class FilterModule:
+    """The filter image_archives."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        return {"image_archives": image_archives}

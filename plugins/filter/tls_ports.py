@@ -1,0 +1,71 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: tls_ports
+short_description: List the TLS ports of a host with the certificates that its programs send there
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - A component that was not installed yet has no certificate, and is left out.
+extends_documentation_fragment:
+  - quorate.kubernetes._internal.filter
+positional: _input
+options:
+  _input:
+    description:
+      - The fact C(cluster_topology).
+    type: dict
+    required: true
+  host:
+    description:
+      - Name of the host in the inventory.
+    type: str
+    required: true
+  certificates:
+    description:
+      - The paths of the certificates that the host has, as a list or as the keys of a dictionary.
+    type: raw
+    required: true
+"""
+
+EXAMPLES = r"""
+ports: "{{ cluster_topology | quorate.kubernetes.tls_ports(host='w1', certificates=ansible_facts.host_observation.certificates) }}"
+"""
+
+RETURN = r"""
+_value:
+  description: The path of the certificate, by address and port.
+  type: dict
+  sample: {"192.0.2.21:10250": /etc/kubernetes/kubelet/serving.crt}
+"""
+
+from collections.abc import Callable, Collection, Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._topology import ETCD_CLIENT_PORT, ETCD_PEER_PORT, LOOPBACK
+
+
+def tls_ports(_input: Mapping[str, Any], *, host: str, certificates: Collection[str]) -> dict[str, str]:
+    address = _input["hosts"][host]["address"]
+    by_kind = {
+        "etcd": {f"{address}:{ETCD_CLIENT_PORT}": "/etc/etcd/pki/server.crt", f"{address}:{ETCD_PEER_PORT}": "/etc/etcd/pki/peer.crt"},
+        "master": {
+            f"{LOOPBACK}:{_input['api']['port']}": "/etc/kubernetes/kube-apiserver/serving.crt",
+            f"{LOOPBACK}:10257": "/etc/kubernetes/kube-controller-manager/serving.crt",
+            f"{LOOPBACK}:10259": "/etc/kubernetes/kube-scheduler/serving.crt",
+        },
+        "node": {f"{address}:10250": "/etc/kubernetes/kubelet/serving.crt"},
+        "node_metrics": {f"{address}:9100": "/etc/kubernetes/metrics-proxy/serving.crt"},
+    }
+    return {port: path for kind in _input["hosts"][host]["kinds"] for port, path in by_kind.get(kind, {}).items() if path in certificates}
+
+
+class FilterModule:
+    """The filter tls_ports."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        return {"tls_ports": tls_ports}

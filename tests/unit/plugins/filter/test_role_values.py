@@ -1,0 +1,129 @@
+"""The internal filters, which compute values of roles."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.filter.healing_report import healing_report
+from ansible_collections.quorate.kubernetes.plugins.filter.host_preparation import host_preparation
+from ansible_collections.quorate.kubernetes.plugins.filter.image_archives import image_archives
+from ansible_collections.quorate.kubernetes.plugins.filter.tls_ports import tls_ports
+
+PODS, HOSTS = "10.244.0.0/16", "192.0.2.0/24"
+
+
+def topology(*kinds: str, balanced: bool = False) -> dict[str, Any]:
+    return {
+        "hosts": {"h": {"kinds": list(kinds), "address": "192.0.2.11"}},
+        "api": {"balanced": balanced, "port": 8443},
+        "networks": {"pods": PODS},
+        "binaries": {"kubernetes": "/srv/programs/kubernetes/1.37.1"},
+        "versions": {"pause": "1", "coredns": "2", "metrics_server": "3"},
+    }
+
+
+def observation(*, red_hat: str = "absent", firewalld: bool = True, trusted: str | None = None) -> dict[str, Any]:
+    return {
+        "probes": {"/etc/redhat-release": red_hat},
+        "commands": {**dict.fromkeys(["conntrack", "haproxy", "ipset", "mount", "openssl", "umount"]), "nft": "/usr/sbin/nft"},
+        "unmanaged_services": ["firewalld"] if firewalld else [],
+        "contents": {"/etc/firewalld/zones/trusted.xml": trusted},
+    }
+
+
+@pytest.mark.parametrize(
+    ("cluster", "red_hat", "missing"),
+    [
+        pytest.param(topology("node"), "absent", ["conntrack", "ipset", "mount"], id="Debian"),
+        pytest.param(topology("node"), "filled", ["conntrack-tools", "ipset", "util-linux"], id="RHEL"),
+        pytest.param(topology("node", balanced=True), "absent", ["conntrack", "ipset", "mount", "haproxy"], id="load balancer"),
+        pytest.param(topology("etcd", balanced=True), "absent", ["openssl"], id="host that only runs etcd"),
+        pytest.param(topology("etcd", "node_metrics"), "absent", ["openssl", "haproxy"], id="metrics proxy"),
+    ],
+)
+def test_missing_packages(cluster: dict[str, Any], red_hat: str, missing: list[str]) -> None:
+    packages = {"conntrack": "conntrack", "ipset": "ipset", "mount": "mount", "umount": "mount", "nft": "nftables"}
+    lacks = host_preparation(cluster, host="h", observation=observation(red_hat=red_hat), packages=packages, networks=None)
+    assert lacks == {"packages": missing, "networks": [], "plan": [f"Packages to install: {', '.join(missing)}"]}
+
+
+@pytest.mark.parametrize(
+    ("networks", "observed", "kind", "blocked"),
+    [
+        pytest.param(None, observation(), "node", [], id="no setting"),
+        pytest.param([], observation(), "node", [], id="rules of the user"),
+        pytest.param([HOSTS], observation(firewalld=False), "node", [], id="no firewalld"),
+        pytest.param([HOSTS], observation(), "node", [PODS, HOSTS], id="no sources yet"),
+        pytest.param([HOSTS], observation(), "etcd", [HOSTS], id="host that only runs etcd"),
+        pytest.param([HOSTS], observation(trusted=f'<source address="{PODS}"/>'), "node", [HOSTS], id="source of the user"),
+        pytest.param([HOSTS], observation(trusted=f'<source address="{PODS}"/><source address="{HOSTS}"/>'), "node", [], id="accepted"),
+    ],
+)
+def test_blocked_networks(networks: list[str] | None, observed: dict[str, Any], kind: str, blocked: list[str]) -> None:
+    assert host_preparation(topology(kind), host="h", observation=observed, packages={}, networks=networks)["networks"] == blocked
+
+
+@pytest.mark.parametrize(
+    ("kinds", "archives"),
+    [
+        pytest.param(["node"], ["pause/1/pause.tar", "coredns/2/coredns.tar"], id="worker"),
+        pytest.param(
+            ["node", "metrics_server"], ["pause/1/pause.tar", "coredns/2/coredns.tar", "metrics_server/3/metrics_server.tar"], id="add-on"
+        ),
+    ],
+)
+def test_image_archives(kinds: list[str], archives: list[str]) -> None:
+    assert image_archives(topology(*kinds), host="h") == [f"/srv/programs/{archive}" for archive in archives]
+
+
+class Everything(set[str]):
+    def __contains__(self, _path: object) -> bool:
+        return True
+
+
+@pytest.mark.parametrize(
+    ("kinds", "certificates", "ports"),
+    [
+        pytest.param(["etcd"], Everything(), ["192.0.2.11:2379", "192.0.2.11:2380"], id="etcd"),
+        pytest.param(["master"], Everything(), ["127.0.0.1:8443", "127.0.0.1:10257", "127.0.0.1:10259"], id="master"),
+        pytest.param(["node", "worker", "node_metrics"], Everything(), ["192.0.2.11:10250", "192.0.2.11:9100"], id="worker with metrics"),
+        pytest.param(["node", "node_metrics"], {"/etc/kubernetes/kubelet/serving.crt"}, ["192.0.2.11:10250"], id="not installed yet"),
+    ],
+)
+def test_tls_ports(kinds: list[str], certificates: set[str], ports: list[str]) -> None:
+    assert list(tls_ports(topology(*kinds), host="h", certificates=certificates)) == ports
+
+
+def test_tls_ports_have_certificates_that_the_role_pki_issues() -> None:
+    """A misspelt path would look like a component that is not installed, and no run would wait for it."""
+    table = (Path(__file__).resolve().parents[4] / "roles/pki/vars/main/certificates.yml").read_text(encoding="utf-8")
+    paths = tls_ports(topology("etcd", "master", "node", "node_metrics"), host="h", certificates=Everything()).values()
+    assert len(paths) == 7
+    assert [path for path in paths if path not in table] == []
+
+
+@pytest.mark.parametrize(
+    ("unreachable", "differing", "ending"),
+    [
+        pytest.param([], [], "before you use it again.", id="all restarted"),
+        pytest.param(["m1", "m2"], [], "m1, m2 did not answer", id="unreachable"),
+        pytest.param([], ["m2"], "the API servers of m2 were not restarted", id="other changes"),
+        pytest.param(["m1"], ["m2"], "m1 did not answer", id="both"),
+    ],
+)
+@pytest.mark.parametrize(("check_mode", "outcome"), [(False, "is healed"), (True, "would be healed so")])
+def test_healing_report(unreachable: list[str], differing: list[str], ending: str, *, check_mode: bool, outcome: str) -> None:
+    done, advice, then = healing_report(
+        {"e1": "s1", "e2": "s2"},
+        directory="/inventory",
+        advice=["Move s1."],
+        unreachable_masters=unreachable,
+        differing_masters=differing,
+        check_mode=check_mode,
+    )
+    assert done.startswith(f"etcd {outcome}: s1 has taken the place of e1, s2 has taken the place of e2. /inventory/etcd_replaced.txt ")
+    assert advice == "Move s1."
+    assert ending in then
