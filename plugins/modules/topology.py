@@ -127,7 +127,7 @@ topology:
       description: Path of the tasks file for each hook that C(cluster_hooks) sets.
       returned: success
       type: dict
-      sample: {before_drain: /srv/inventory/hooks/drain.yml}
+      sample: {before_drain: /srv/hooks/drain.yml}
     services:
       description: Cluster IPs of the Services of the API and of DNS.
       returned: success

@@ -38,7 +38,8 @@ cluster_binaries_directory: /opt/quorate
 # Whether an even number of etcd members is accepted.
 cluster_allow_even_etcd: false
 
-# Tasks files of yours that playbooks run before and after their own steps, such as {before_drain: "{{ inventory_dir }}/hooks/drain.yml"}.
+# Tasks files of yours that playbooks run before and after their own steps, such as {before_drain: "{{ inventory_dir }}/../hooks/drain.yml"}.
+# Keep them outside the folder of the inventory, because Ansible would read them as inventory.
 cluster_hooks: {}
 
 # Patterns of variables that start like those of the collection but belong to other roles.

@@ -1,0 +1,30 @@
+---
+release_summary: |
+  The first release. It builds and operates highly available Kubernetes clusters from plain binaries and systemd units.
+
+  Its playbooks build, upgrade, reboot, back up, restore and reset a cluster, and report its health. They add, remove and expel hosts, replace dead
+  members of etcd, renew certificates, and rotate CAs and keys. Nodes run containerd, CRI-O or Docker, with flannel. Metrics and logs are optional.
+
+  It works with ansible-core 2.18 to 2.22, and needs no ``ansible.cfg``.
+
+  The sections below matter only if a development version has built your cluster. ``docs/howto/development-versions.md`` has the steps in their order.
+breaking_changes:
+  - >-
+    masters - every namespace but ``kube-system`` enforces the Pod Security level ``baseline``, unless its labels say otherwise. Running pods stay, but
+    may be refused when they are created again. Label the namespaces of node agents first, or set ``masters_pod_security_level=privileged``.
+  - masters - the admission plugins ``DenyServiceExternalIPs`` and ``EventRateLimit`` are enabled. New Services with ``externalIPs`` are refused.
+  - masters - API servers run with ``--authorization-config``. If you set ``authorization-mode`` in ``masters_api_server_flags``, set the former to null.
+  - masters - run ``site`` once before you change ``masters_encrypted_resources``, so that all API servers can read encrypted values of all resources.
+  - etcd - the peer port accepts only members. Run ``site`` once without ``--limit``, so that all members get their new certificate before one restarts.
+  - pki - ``pki_passphrase`` needs at least 16 characters.
+  - artifacts - a download needs a digest in the collection or in the lock file, unless ``artifacts_accept_unpinned`` names its package.
+  - rotate_ca - ``rotate_accept_clients`` is called ``rotate_ignore_outdated_clients``.
+  - roles - only ``cluster`` runs alone. The others fail and name the playbook to run.
+  - all playbooks - a file or directory that is renamed as a backup is called ``PATH.backup-TIME`` instead of ``PATH.aside-TIME``.
+deprecated_features:
+  - light_forks, light_start - the callback, its option ``send_bytecode`` and the vars plugin do nothing. Remove them from ``ansible.cfg``.
+  - variables, modules, options and filters that were renamed work under their old names until version 2.0.0. ``docs/reference/deprecated.md`` lists them.
+security_fixes:
+  - >-
+    all modules - development versions wrote private keys into the journals of the hosts. Delete the journals, also where you send logs to. Then run
+    ``rotate_ca`` and ``rotate_keys``.

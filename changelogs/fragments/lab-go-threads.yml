@@ -1,3 +1,0 @@
----
-minor_changes:
-  - lab - Go programs in containers use at most half of the cores each.
