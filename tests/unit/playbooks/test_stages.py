@@ -70,7 +70,7 @@ ROLE_VARIABLES: Mapping[str, Any] = {
     "__etcd_components": [{"name": "etcd"}],
     "__etcd_downtime": False,
     "__etcd_other_endpoints": [],
-    "__etcd_self": {"name": "x", "address": "192.0.2.1"},
+    "__etcd_self": {"name": "x", "address": "192.0.2.1", "peer_url": "https://192.0.2.1:2380"},
     "__masters_components": [{"name": "kube-apiserver"}, {"name": "kube-controller-manager"}, {"name": "kube-scheduler"}],
     "__masters_others": {"m9": "https://192.0.2.9:6443"},
     "__workers_self": {"name": "x"},
