@@ -46,6 +46,8 @@ build_ignore:
   - inventories/*/snapshots
   - inventories/*/monitoring
   - inventories/*/status
+  - inventories/*/.snapshots
+  - inventories/*/.status
   - inventories/*/*.kubeconfig
   - inventories/*/artifacts.lock.txt
   - inventories/*/etcd_replaced.txt

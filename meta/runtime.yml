@@ -7,6 +7,7 @@ action_groups:
     - api_servers_info
     - artifacts
     - authorities
+    - builtin
     - certificates
     - cluster_info
     - component_plan
@@ -25,6 +26,7 @@ action_groups:
     - etcd_spares
     - etcd_version
     - expelled_nodes
+    - fact_check
     - flannel_network
     - group_host
     - host_facts

@@ -6,8 +6,10 @@
   gather_facts: false
   tasks:
     - name: Connect to one master after the other
-      ansible.builtin.wait_for_connection:
-        timeout: 5
+      quorate.kubernetes.builtin:
+        module: wait_for_connection
+        arguments:
+          timeout: 5
       delegate_to: "{{ item }}"  # the limit leaves it out
       loop: "{{ cluster_topology.masters }}"
       loop_control:

@@ -23,7 +23,9 @@ class ActionModule(_host_action.HostAction):
         result: dict[str, Any] = super().run(tmp, task_vars)
         arguments = dict(self._task.args)
         folder, keep = str(arguments.pop("destination", None) or ""), int(arguments.pop("destination_keep", None) or 0)
-        if folder and _snapshots.is_read_as_inventory(folder, sources=task_vars.get("ansible_inventory_sources") or []):
+        sources = task_vars.get("ansible_inventory_sources") or []
+        folder = _snapshots.safe_folder(folder, sources=sources)
+        if folder and _snapshots.is_read_as_inventory(folder, sources=sources):
             return {**result, "failed": True, "msg": _inventory_folder_error(folder)}
         fetches = bool(folder) and not self._task.check_mode
         if fetches and self._connection.become:
@@ -53,6 +55,5 @@ class ActionModule(_host_action.HostAction):
 def _inventory_folder_error(folder: str) -> str:
     return (
         f"Nothing was saved. Ansible reads the files in {folder} as inventory, and a snapshot comes from a host: its content could run commands on the control "
-        "node. Add '^snapshots$' to ignore_patterns in the section [inventory] of ansible.cfg, or set etcd_snapshot_destination to a folder outside of the "
-        "inventory."
+        "node. Name the inventory by its file, as in -i inventory/hosts.yml, or set etcd_snapshot_destination to a folder outside of the inventory."
     )

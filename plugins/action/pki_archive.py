@@ -12,7 +12,7 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _snapshots
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _x509
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -37,7 +37,9 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
         arguments = _arguments.validated(self, ARGUMENT_SPEC)
-        path = os.path.abspath(arguments["path"])
+        folder, name = os.path.split(os.path.abspath(arguments["path"]))
+        # The archive stays beside the snapshot.
+        path = os.path.join(_snapshots.safe_folder(folder, sources=(task_vars or {}).get("ansible_inventory_sources") or []), name)
         if not arguments["passphrase"]:
             return {**result, "changed": False, "plan": [], "removed": [], "warnings": [NO_PASSPHRASE.format(**arguments)]}
         try:

@@ -89,8 +89,9 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
     cluster = _registered(variables, "status_cluster")
     store = _authority.AuthorityStore(arguments["pki_directory"])
     issuers = {name: store.issuer(name) for name in _pki_model.AUTHORITIES}
-    folder = arguments["backup_directory"] or ""
     observed = {name: _status_model.observation_of(one.get("status_host")) for name, one in variables.items()}
+    folder = arguments["backup_directory"]
+    folders = (folder, _snapshots.hidden(folder)) if folder else ()
     return _status_model.Facts(
         now=now,
         topology=topology,
@@ -100,7 +101,7 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
         authorities={name: issuer.not_after for name, issuer in issuers.items() if issuer},
         rotations=tuple(_rotation.unfinished(store)),
         cut_off=tuple(_rotation_repair.find(store, topology, observed)),
-        snapshot=_status_model.newest_snapshot(os.listdir(folder) if os.path.isdir(folder) else ()),
+        snapshot=_status_model.newest_snapshot([name for one in folders if os.path.isdir(one) for name in os.listdir(one)]),
         settings=_status_model.Settings(
             inventory=inventory_options(task_vars.get("ansible_inventory_sources") or []),
             coredns=arguments["coredns"],
@@ -133,6 +134,7 @@ def _write(report: Mapping[str, Any], directory: str, *, sources: Sequence[str])
     """Write the files. Return why they were not written, or an empty text."""
     if not directory:
         return ""
+    directory = _snapshots.safe_folder(directory, sources=sources)
     if _snapshots.is_read_as_inventory(directory, sources=sources):
         return (
             f"status.json and status.html were not written, because Ansible reads the files in {directory} as inventory. Add '^{os.path.basename(directory)}$' "

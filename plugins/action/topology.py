@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
     _arguments,
     _authority_check,
+    _facts,
     _inventory_files,
     _inventory_reader,
     _inventory_records,
@@ -42,14 +43,9 @@ SECOND_PLAYBOOK = (
 )
 
 
-def _configuration_problems() -> list[Problem]:
-    """Injected facts let a compromised host override variables of the inventory, such as templates or the addresses in its certificate."""
-    if not _ansible.setting("INJECT_FACTS_AS_VARS"):
-        return []
-    what = "inject_facts_as_vars is on in Ansible's configuration, so a compromised host could replace variables of the inventory with facts that it returns"
-    return [
-        Problem(place="ansible.cfg", what=what, remedy="Write 'inject_facts_as_vars = false' into the section [defaults] of ansible.cfg")
-    ]
+def _refusal(found: list[Problem], *, hosts: list[str]) -> dict[str, Any]:
+    entries = merge(found, all_hosts=hosts)
+    return {"failed": True, "msg": render(entries), "failure": {"problems": entries}}
 
 
 def _is_second(hosts: Iterable[str], hostvars: Any, *, run: str) -> bool:
@@ -73,6 +69,9 @@ class ActionModule(ActionBase):
         arguments = _arguments.validated(self, ARGUMENT_SPEC)
         groups = {name: list(hosts) for name, hosts in task_vars["groups"].items()}
         hosts = sorted({host for name in GROUPS for host in groups.get(name, ())})
+        # First, because all other checks would read the facts in place of the variables.
+        if shadowing := _facts.problems(task_vars["hostvars"], dict.fromkeys([*hosts, "localhost"])):
+            return {**result, **_refusal(shadowing, hosts=hosts)}
         if _is_second(hosts, task_vars["hostvars"], run=arguments["run"]):
             return {**result, "failed": True, "msg": SECOND_PLAYBOOK}
         folders = {host: _ansible.raw_variables(task_vars["hostvars"], host).get("inventory_dir") or "" for host in hosts}
@@ -83,7 +82,6 @@ class ActionModule(ActionBase):
         inventory, replacement_problems = _inventory_records.with_replacements(inventory, folder=folder, further=arguments["replaced"])
         inventory, expulsion_problems = _inventory_records.with_expulsions(inventory, folder=folder, further=arguments["expelled"])
         found += [
-            *_configuration_problems(),
             *replacement_problems,
             *expulsion_problems,
             *_inventory_files.folder_problems(folders),
@@ -99,8 +97,7 @@ class ActionModule(ActionBase):
             tasks_problem=self._tasks_problem,
         )
         if found:
-            entries = merge(found, all_hosts=hosts)
-            return {**result, "failed": True, "msg": render(entries), "failure": {"problems": entries}}
+            return {**result, **_refusal(found, hosts=hosts)}
         if arguments["lock"] and folder and not self._task.check_mode:
             lock_problem = _run_lock.acquire(Path(folder), process=_run_lock.this_run())
             if lock_problem:

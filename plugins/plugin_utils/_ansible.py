@@ -24,6 +24,15 @@ def raw_variables(hostvars: Mapping[str, Any], name: str) -> Mapping[str, Any]:
     return variables or {}
 
 
+def fact_names(hostvars: Any, name: str) -> frozenset[str]:
+    """The names of the facts of a host, except those that extra variables override. C(ansible_facts) does not tell C(x) from C(ansible_x)."""
+    manager = hostvars._variable_manager
+    try:
+        return frozenset(manager._fact_cache.get(name) or ()).difference(manager.extra_vars)
+    except KeyError:
+        return frozenset()
+
+
 def command_line() -> Mapping[str, Any]:
     """The options of C(ansible-playbook), such as C(args) for the playbooks, C(inventory), C(subset), C(check) and C(start_at_task)."""
     return dict(context.CLIARGS)
@@ -37,6 +46,14 @@ def setting(name: str) -> Any:
 def pipelines(action: Any) -> bool:
     """Whether an action would send a module through standard input, and not as a file."""
     return bool(action._is_pipelining_enabled("new"))
+
+
+def other_action(action: Any, plugin: str, *, module: str, arguments: Mapping[str, Any]) -> Any:
+    """Another action plugin on the connection of an action, as if its task named this module and these arguments."""
+    task = action._task.copy()
+    task.action, task.args = module, dict(arguments)
+    shared = {name: getattr(action, f"_{name}") for name in ("connection", "play_context", "loader", "templar", "shared_loader_obj")}
+    return action._shared_loader_obj.action_loader.get(plugin, task=task, **shared)
 
 
 def host_of(result: Any) -> str:

@@ -312,6 +312,19 @@ def test_actions_run_modules_through_one_class(path: Path) -> None:
     assert "_execute_module" not in text or "HostAction" in text or "ApiAction" in text
 
 
+def test_no_module_of_ansible_brings_facts_from_a_host() -> None:
+    """On a host they run through the action builtin. Only these files call them directly, on the control node."""
+    harmless = {"assert", "debug", "fail", "group_by", "meta", "set_fact", "import_role", "import_tasks", "include_role", "include_tasks"}
+    files = [*ROOT.glob("playbooks/**/*.yml"), *ROOT.glob("roles/*/tasks/*.yml")]
+    direct = [path for path in files if set(re.findall(r"ansible\.builtin\.(\w+):", path.read_text(encoding="utf-8"))) - harmless]
+    assert sorted(str(path.relative_to(ROOT)) for path in direct) == [
+        "playbooks/heal_by_event.yml",
+        "roles/monitoring/tasks/files.yml",
+        "roles/remove/tasks/record.yml",
+        "roles/upgrade/tasks/write_order.yml",
+    ]
+
+
 @pytest.mark.parametrize("path", UTILS)
 def test_utilities_do_not_import_ansible(path: Path) -> None:
     assert not re.search(r"^\s*(from|import) ansible\.", path.read_text(encoding="utf-8"), re.MULTILINE)

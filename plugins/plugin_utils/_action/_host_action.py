@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
@@ -13,6 +14,8 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _executions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _observation
+
+INTERPRETER = "ansible_python_interpreter"
 
 FAIL_ON_LOST_CONNECTION = "__fail_on_lost_connection"
 """A variable that turns a lost connection into a failed task. A block sets it if its rescue section has to run then, which Ansible would skip."""
@@ -32,15 +35,15 @@ class HostAction(ActionBase):
     def _execute_module(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
         """Run a module on the host. All remote executions of the collection's action plugins use this method."""
         self._use_pipelining()
-        variables = kwargs.get("task_vars") or {}
-        self._count(_executions.MODULE, kwargs.get("module_name") or (args[0] if args else self._task.action))
+        variables = kwargs["task_vars"] = with_silent_discovery(kwargs.get("task_vars") or {}, delegate=self._task.delegate_to)
+        count(self, kind=_executions.MODULE, name=kwargs.get("module_name") or (args[0] if args else self._task.action))
         try:
             result: dict[str, Any] = super()._execute_module(*args, **kwargs)
         except AnsibleConnectionFailure as error:
             if not variables.get(FAIL_ON_LOST_CONNECTION):
                 raise
             return {"failed": True, "msg": f"The connection to this host was lost: {error}"}
-        result = with_allowed_facts(result, facts=self.FACTS)
+        result = with_allowed_facts(result, facts=self.FACTS, shared=bool(self._task.run_once))
         if problem := _observation.problem(result):
             return {
                 "failed": True,
@@ -49,13 +52,8 @@ class HostAction(ActionBase):
         return result
 
     def _low_level_execute_command(self, *args: Any, **kwargs: Any) -> Any:
-        self._count(_executions.COMMAND, self._task.action)
+        count(self, kind=_executions.COMMAND, name=self._task.action)
         return super()._low_level_execute_command(*args, **kwargs)
-
-    def _count(self, kind: str, name: str) -> None:
-        if self._connection.transport != "local":
-            host = self._task.delegate_to or self._templar.available_variables["inventory_hostname"]
-            _executions.note(host=str(host), kind=kind, name=str(name))
 
     def _use_pipelining(self) -> None:
         """Turn on pipelining. Without it, Ansible writes the module and its arguments to a file on the host."""
@@ -71,11 +69,36 @@ class HostAction(ActionBase):
             )
 
 
-def with_allowed_facts(result: dict[str, Any], *, facts: frozenset[str]) -> dict[str, Any]:
-    """The result of a module without facts that the host may not set. Ansible itself adds the discovered interpreter."""
+def count(action: ActionBase, *, kind: str, name: str) -> None:
+    """Record a remote execution for the callback count_executions."""
+    if action._connection.transport != "local":
+        host = action._task.delegate_to or action._templar.available_variables["inventory_hostname"]
+        _executions.note(host=str(host), kind=kind, name=str(name))
+
+
+def with_silent_discovery(variables: dict[str, Any], *, delegate: str | None = None) -> dict[str, Any]:
+    """The variables of a task, with which Ansible finds Python without a warning. The modules need only the standard library, so any Python will do.
+
+    An interpreter that the inventory or ansible.cfg names is kept.
+    """
+    delegated = variables.get("ansible_delegated_vars") or {}
+    if delegate and delegate in delegated:
+        return {**variables, "ansible_delegated_vars": {**delegated, delegate: with_silent_discovery(delegated[delegate])}}
+    if INTERPRETER in variables or _ansible.setting("INTERPRETER_PYTHON") != "auto":
+        return variables
+    return {**variables, INTERPRETER: "auto_silent"}
+
+
+def with_allowed_facts(result: dict[str, Any], *, facts: frozenset[str], shared: bool = False) -> dict[str, Any]:
+    """The result of a module without facts that the host may not set.
+
+    Args:
+        result: what the module returned. Ansible itself adds the interpreter that it has discovered.
+        facts: names of the facts to keep.
+        shared: whether all hosts of the play get the facts, as with C(run_once). One host must not choose the interpreter of the others.
+    """
     returned = result.get("ansible_facts")
-    if returned is None:
-        return result
-    kept = {name: value for name, value in returned.items() if name in facts or name.startswith("discovered_interpreter_")}
+    allowed = facts if shared else facts | {"discovered_interpreter_python"}
+    kept = {name: value for name, value in returned.items() if name in allowed} if isinstance(returned, Mapping) else {}
     rest = {key: value for key, value in result.items() if key != "ansible_facts"}
     return {**rest, "ansible_facts": kept} if kept else rest

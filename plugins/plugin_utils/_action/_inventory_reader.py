@@ -14,7 +14,7 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _setting_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _facts, _setting_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variables import Declared, check, declared
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
@@ -70,11 +70,13 @@ class Reader:
     def host(self, name: str, *, overlay: Mapping[str, Any]) -> tuple[dict[str, Any], str]:
         """The variables of a host, and its ansible_host."""
         raw: dict[str, Any] = {**_ansible.raw_variables(self._hostvars, name), **overlay, "hostvars": self._hostvars}
-        self.given[name] = {variable for variable in raw if variable.startswith(self._known.prefixes)}
+        # Facts that shadow a variable were refused before. The others are no settings, whatever their names look like.
+        facts = _facts.injected(self._hostvars, name)
+        self.given[name] = {variable for variable in raw if variable not in facts and variable.startswith(self._known.prefixes)}
         templar = None
         values: dict[str, Any] = {}
         for variable, value in raw.items():
-            if self._again and variable not in self._known.specs and variable != "ansible_host":
+            if (self._again or variable in facts) and variable not in self._known.specs and variable != "ansible_host":
                 continue
             if variable != "ansible_host" and not variable.startswith(self._known.prefixes):
                 if not variable.startswith("ansible_"):

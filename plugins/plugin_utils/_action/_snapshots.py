@@ -20,6 +20,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 
 BLOCK_BYTES = 1 << 20
 
+DEFAULT_FOLDERS = ("snapshots", "status")
+"""The folders beside the inventory that get data from hosts."""
+
 
 class SnapshotError(Exception):
     """A snapshot was not accepted on the control node."""
@@ -77,6 +80,18 @@ def is_read_as_inventory(folder: str, *, sources: Iterable[str]) -> bool:
             names = os.path.relpath(path, source).split(os.sep)
             return not any(_is_ignored(name) for name in names if name != os.curdir)
     return False
+
+
+def hidden(folder: str) -> str:
+    """The folder beside this one with a dot before its name. Ansible never reads it as inventory."""
+    parent, name = os.path.split(os.path.normpath(folder))
+    return os.path.join(parent, f".{name}")
+
+
+def safe_folder(folder: str, *, sources: Iterable[str]) -> str:
+    """Where to write instead of a default folder that Ansible would read as inventory. Any other folder is returned as it is."""
+    is_default = os.path.basename(os.path.normpath(folder)) in DEFAULT_FOLDERS
+    return hidden(folder) if is_default and is_read_as_inventory(folder, sources=sources) else folder
 
 
 @contextlib.contextmanager

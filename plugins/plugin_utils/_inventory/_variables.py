@@ -5,6 +5,9 @@
 
 Ansible checks the arguments of a role only when the role runs. It stops at the first host, and ignores misspelt names. This check covers all variables
 of all hosts before anything runs.
+
+It is stricter than C(ArgumentSpecValidator), which accepts "a,b" as a list, "a=b" as a mapping, and a list as text. That is right for a module, which gets
+the converted value. But roles read the variable as the inventory has it. Its messages also have the values of secrets, and no position in a list.
 """
 
 from __future__ import annotations
@@ -14,6 +17,8 @@ import fnmatch
 from collections.abc import Iterable, Mapping
 from typing import Any, Callable, Optional
 
+from ansible.module_utils.parsing.convert_bool import BOOLEANS, boolean
+
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import closest, distance
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _variable_rules
@@ -22,8 +27,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 RUNTIME_NAMES = ("cluster_topology", "*_plan", "pki_authorities")
 FOREIGN = "cluster_foreign_variables"
 
-TRUE = ("true", "yes", "on", "1", "y", "t")
-FALSE = ("false", "no", "off", "0", "n", "f")
 TYPES = {
     "str": "text",
     "path": "a path",
@@ -166,7 +169,7 @@ def _truth(value: Any, spec: Mapping[str, Any]) -> Any:  # noqa: ARG001
     if isinstance(value, bool):
         return value
     text = str(value).lower() if isinstance(value, (str, int)) else ""
-    return True if text in TRUE else False if text in FALSE else _UNFIT
+    return boolean(text) if text in BOOLEANS else _UNFIT
 
 
 def _whole(value: Any, spec: Mapping[str, Any]) -> Any:  # noqa: ARG001

@@ -1,5 +1,5 @@
 ---
 # __cluster_hook is the name of the hook.
-- name: Run the tasks of the hook
-  ansible.builtin.include_tasks: "{{ cluster_topology.hooks[__cluster_hook] }}"
+- name: Run the hook, if the inventory has it
+  ansible.builtin.include_tasks: run_hook.yml
   when: __cluster_hook in cluster_topology.hooks

@@ -1,16 +1,20 @@
 ---
 - name: Install missing packages
-  ansible.builtin.package:
-    name: "{{ __node_lacks.packages }}"
-    state: present
-    update_cache: true
+  quorate.kubernetes.builtin:
+    module: package
+    arguments:
+      name: "{{ __node_lacks.packages }}"
+      state: present
+      update_cache: true
   # In check mode, apt fails on hosts without python3-apt or without package lists.
   when: __node_lacks.packages | length > 0 and not ansible_check_mode
 
 - name: Accept connections from hosts and pods
   # Ansible has no module for firewalld. This command keeps all other rules, and fails if another zone has the network.
-  ansible.builtin.command:
-    argv: "{{ ['firewall-cmd', '--zone=trusted', '--add-source=' ~ item.1] + item.0 }}"
+  quorate.kubernetes.builtin:
+    module: command
+    arguments:
+      argv: "{{ ['firewall-cmd', '--zone=trusted', '--add-source=' ~ item.1] + item.0 }}"
   # First until the next boot, then for good. So the next run repeats both if this one is killed between them.
   loop: "{{ [[], ['--permanent']] | product(__node_lacks.networks) }}"
   loop_control:

@@ -8,6 +8,8 @@
     hook_step: reboot_hosts
 
 - name: Delete the record of the reboot
-  ansible.builtin.file:
-    path: "{{ __reboot_record }}"
-    state: absent
+  quorate.kubernetes.builtin:
+    module: file
+    arguments:
+      path: "{{ __reboot_record }}"
+      state: absent

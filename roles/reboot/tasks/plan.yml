@@ -1,16 +1,20 @@
 ---
 - name: Update the package lists
-  ansible.builtin.package:
-    name: []
-    state: present
-    update_cache: true
+  quorate.kubernetes.builtin:
+    module: package
+    arguments:
+      name: []
+      state: present
+      update_cache: true
   changed_when: false
   when: reboot_upgrade_packages | bool
 
 - name: Find out whether packages can be upgraded
-  ansible.builtin.package:
-    name: "*"
-    state: latest  # noqa: package-latest - this is what the user asked for
+  quorate.kubernetes.builtin:
+    module: package
+    arguments:
+      name: "*"
+      state: latest
   check_mode: true
   register: reboot_upgrade
   when: reboot_upgrade_packages | bool

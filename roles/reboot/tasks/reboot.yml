@@ -2,10 +2,12 @@
 - name: Reboot, or report what to do
   block:
     - name: Reboot the host
-      ansible.builtin.reboot:
-        boot_time_command: "{{ __reboot_boot_command }}"
-        msg: The playbook quorate.kubernetes.reboot reboots this host
-        reboot_timeout: "{{ reboot_timeout }}"
+      quorate.kubernetes.builtin:
+        module: reboot
+        arguments:
+          boot_time_command: "{{ __reboot_boot_command }}"
+          msg: The playbook quorate.kubernetes.reboot reboots this host
+          reboot_timeout: "{{ reboot_timeout }}"
       register: reboot_done
   rescue:
     - name: Report that the reboot failed

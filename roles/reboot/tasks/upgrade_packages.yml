@@ -1,6 +1,8 @@
 ---
 - name: Upgrade the packages
-  ansible.builtin.package:
-    name: "*"
-    state: latest  # noqa: package-latest - this is what the user asked for
+  quorate.kubernetes.builtin:
+    module: package
+    arguments:
+      name: "*"
+      state: latest
   when: reboot_upgrade_packages | bool

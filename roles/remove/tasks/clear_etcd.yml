@@ -18,6 +18,8 @@
     state: absent
 
 - name: Delete the keys of etcd
-  ansible.builtin.file:
-    path: /etc/etcd
-    state: absent
+  quorate.kubernetes.builtin:
+    module: file
+    arguments:
+      path: /etc/etcd
+      state: absent

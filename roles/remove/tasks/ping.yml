@@ -1,6 +1,7 @@
 ---
 - name: Ping the host
-  ansible.builtin.ping:
+  quorate.kubernetes.builtin:
+    module: ping
   # A compromised host is never contacted.
   when: not remove_compromised | bool
   # A dead host can be removed from the cluster too.

@@ -1,8 +1,10 @@
 ---
 - name: Delete the copy of the snapshot
-  ansible.builtin.file:
-    path: "{{ restore_path }}"
-    state: absent
+  quorate.kubernetes.builtin:
+    module: file
+    arguments:
+      path: "{{ restore_path }}"
+      state: absent
 
 - name: Report what check mode cannot predict
   ansible.builtin.debug:

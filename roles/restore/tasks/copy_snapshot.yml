@@ -1,15 +1,19 @@
 ---
 - name: Create the folder
   # Without a mode, so that an existing folder such as /tmp keeps its own.
-  ansible.builtin.file: # noqa: risky-file-permissions
-    path: "{{ restore_path | dirname }}"
-    state: directory
+  quorate.kubernetes.builtin:
+    module: file
+    arguments:
+      path: "{{ restore_path | dirname }}"
+      state: directory
 
 - name: Copy the snapshot
-  ansible.builtin.copy:
-    src: "{{ __restore_file }}"
-    dest: "{{ restore_path }}"
-    mode: "0600"
+  quorate.kubernetes.builtin:
+    module: copy
+    arguments:
+      src: "{{ __restore_file }}"
+      dest: "{{ restore_path }}"
+      mode: "0600"
 
 - name: Verify the snapshot with etcdutl, and check the free space
   quorate.kubernetes.etcd_snapshot:

@@ -1,7 +1,9 @@
 ---
 # Both cache objects of the old state. Also, kubelet creates its Node object only when it starts, and the snapshot lacks the newest nodes.
 - name: Restart kubelet and flanneld
-  ansible.builtin.systemd_service:
-    name: "{{ item }}"
-    state: restarted
+  quorate.kubernetes.builtin:
+    module: systemd_service
+    arguments:
+      name: "{{ item }}"
+      state: restarted
   loop: "{{ ['flanneld', 'kubelet'] | select('in', ansible_facts.host_observation.components) | list }}"

@@ -1,6 +1,6 @@
 ---
 # Folder on the control node for status.json and status.html. By default in the folder of the inventory. Empty for none.
-# Ansible must not read it as inventory: see ignore_patterns in docs/start/servers.md.
+# If Ansible would read the default folder as inventory, the files go to .status beside it.
 status_directory: "{{ inventory_dir }}/status"
 
 # Seconds to wait until nothing is broken. 0 reports at once.

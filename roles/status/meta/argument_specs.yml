@@ -14,7 +14,7 @@ argument_specs:
       status_directory:
         description:
           - Folder on the control node for C(status.json) and C(status.html). By default C(status) in the folder of the inventory. Empty for none.
-          - Ansible must not read it as inventory, so C(ignore_patterns) has to contain it.
+          - If Ansible would read the default folder as inventory, the files go to C(.status) beside it.
         type: path
       status_wait:
         description:

@@ -7,3 +7,9 @@
       {{ __upgrade_failed | quorate.kubernetes.failure_report(hostvars) }}
     quiet: true
   when: __upgrade_failed | length > 0
+
+- name: Stop if a hook on a failed node has brought facts that shadow variables
+  ansible.builtin.include_role:
+    name: quorate.kubernetes.cluster
+    tasks_from: check_facts
+  when: __upgrade_failed | length > 0 and cluster_topology.hooks | length > 0

@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import json
 import os
+import re
 import subprocess
 import sys
 from collections.abc import Mapping
@@ -46,7 +47,8 @@ OBSERVATION: dict[str, Any] = {
 class ControlNode:
     """A control node with an inventory of compromised hosts."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, *, configuration: Path | None = None) -> None:
+        self.settings = {"ANSIBLE_CONFIG": str(configuration)} if configuration else {}
         self.folder = folder
         self.inventory = folder / "inventory"
         self.victim = folder / "victim"
@@ -72,30 +74,58 @@ class ControlNode:
         path = self.folder / "host/sent"
         return path.read_text(encoding="utf-8") if path.exists() else ""
 
+    @property
+    def modules(self) -> list[str]:
+        """The names of all modules that have reached the hosts."""
+        path = self.folder / "host/modules"
+        return path.read_text(encoding="utf-8").split() if path.exists() else []
+
+    def playbook(self, *plays: Mapping[str, Any], name: str = "play") -> str:
+        """Write a file of plays or tasks."""
+        (self.folder / f"{name}.yml").write_text(json.dumps(plays), encoding="utf-8")
+        return str(self.folder / f"{name}.yml")
+
     def files(self) -> dict[str, str]:
         """Checksums of all files that no run may change."""
-        written = [self.inventory / name for name in ("pki", "status", "anna.kubeconfig")]
+        written = [self.inventory / name for name in ("pki", "status", ".status", "anna.kubeconfig")]
         excluded = (*written, self.folder / "host", self.folder / "ansible")
         found = [path for path in self.folder.rglob("*") if path.is_file() and not any(path.is_relative_to(folder) for folder in excluded)]
         return {str(path): hashlib.sha256(path.read_bytes()).hexdigest() for path in found if not path.name.startswith(".quorate")}
 
     def run(self, playbook: str, *arguments: str, false_results: Mapping[str, Any]) -> tuple[int, str]:
         (self.folder / "host/false_results.json").write_text(json.dumps({"snapshot": "no snapshot", **false_results}), encoding="utf-8")
-        environment = {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_HOME": str(self.folder / "ansible"), "ANSIBLE_NOCOLOR": "1"}
+        environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
+        environment |= {
+            "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"),
+            "ANSIBLE_HOME": str(self.folder / "ansible"),
+            "ANSIBLE_NOCOLOR": "1",
+        }
         done = subprocess.run(
-            ["ansible-playbook", "-i", str(self.inventory), *arguments, f"quorate.kubernetes.{playbook}"],
-            cwd=ROOT,
-            env={**os.environ, **environment},
+            [
+                "ansible-playbook",
+                "-i",
+                str(self.inventory),
+                *arguments,
+                playbook if playbook.endswith(".yml") else f"quorate.kubernetes.{playbook}",
+            ],
+            cwd=self.folder,
+            env={**environment, **self.settings},
             capture_output=True,
             text=True,
             check=False,
-            timeout=120,
+            timeout=300,
         )
         return done.returncode, " ".join((done.stdout + done.stderr).split())
 
 
+@pytest.fixture(params=[pytest.param(None, id="defaults"), pytest.param(ROOT / "ansible.cfg", id="configured")])
+def control(tmp_path: Path, request: pytest.FixtureRequest) -> ControlNode:
+    return ControlNode(tmp_path, configuration=request.param)
+
+
 @pytest.fixture
-def control(tmp_path: Path) -> ControlNode:
+def injecting(tmp_path: Path) -> ControlNode:
+    """A control node with the defaults of Ansible, which makes each fact a variable."""
     return ControlNode(tmp_path)
 
 
@@ -113,17 +143,19 @@ ARGUMENTS = (
 
 @pytest.mark.parametrize("playbook", PLAYBOOKS)
 def test_facts_cannot_override_variables(control: ControlNode, playbook: str) -> None:
-    false_results = host_facts(
-        workers_kubelet_unit_template=str(control.folder / "secret.j2"),
-        etcd_snapshot_destination=str(control.victim),
-        pki_directory=str(control.victim),
-        pki_admin_kubeconfig=str(control.victim / "admin.kubeconfig"),
-        ansible_connection="local",
-        node_address="192.0.2.99",
-    )
+    facts = {
+        "workers_kubelet_unit_template": str(control.folder / "secret.j2"),
+        "etcd_snapshot_destination": str(control.victim),
+        "pki_directory": str(control.victim),
+        "pki_admin_kubeconfig": str(control.victim / "admin.kubeconfig"),
+        "ansible_connection": "local",
+        "node_address": "192.0.2.99",
+        "inventory_dir": str(control.victim),
+    }
     before = control.files()
-    _code, output = control.run(playbook, *ARGUMENTS, false_results=false_results)
-    assert control.sent, output
+    _code, output = control.run(playbook, *ARGUMENTS, false_results={**host_facts(), "facts": facts})
+    assert "host_facts" in control.modules, output
+    assert "shadows" not in output
     assert SECRET not in control.sent
     assert {path: digest for path, digest in control.files().items() if before.get(path) != digest} == {}
 
@@ -165,3 +197,82 @@ def test_snapshots_are_not_saved_in_the_inventory(control: ControlNode) -> None:
     assert "Ansible reads the files in" in output
     assert "etcd_snapshot\n" not in control.sent
     assert not folder.exists()
+
+
+def test_builtin_modules_bring_no_facts(injecting: ControlNode) -> None:
+    """The last task is the control: without the action builtin, the same host does replace the variable."""
+    calls = {
+        "command": {"argv": ["true"]},
+        "copy": {"content": "text", "dest": str(injecting.folder / "host/copy")},
+        "file": {"path": "file"},
+        "lineinfile": {"path": "file", "line": "text"},
+        "package": {"name": "conntrack"},
+        "ping": {},
+        "systemd_service": {"name": "kubelet"},
+        "wait_for_connection": {"timeout": 60},
+    }
+    tasks: list[Any] = [{"quorate.kubernetes.builtin": {"module": name, "arguments": given}} for name, given in calls.items()]
+    tasks += [{"assert": {"that": ["artifacts_source == 'directory'", "ansible_facts == {}"]}}]
+    tasks += [{"ping": {}}, {"assert": {"that": "artifacts_source == 'official'"}}]
+    results = {
+        "facts": {"artifacts_source": "official", "ansible_pkg_mgr": "apt"},
+        "stat": {"stat": {"exists": False}},
+        "ping": {"ping": "pong"},
+    }
+    code, output = injecting.run(injecting.playbook({"hosts": "w1", "gather_facts": False, "tasks": tasks}), false_results=results)
+    assert code == 0, output
+    assert {"command", "copy", "file", "lineinfile", "apt", "ping", "systemd_service"} <= set(injecting.modules)
+
+
+CHECK = {"import_role": {"name": "quorate.kubernetes.cluster", "tasks_from": "check"}}
+NEXT = {"quorate.kubernetes.builtin": {"module": "file", "arguments": {"path": "next"}}}
+FACTS = [
+    pytest.param({"pki_directory": "/victim"}, "pki_directory", id="variable of a role"),
+    pytest.param({"inventory_dir": "/victim"}, "inventory_dir", id="variable of Ansible"),
+    pytest.param({"disk": "/victim", "ansible_disk": "/data"}, "disk", id="variable that a setting is computed from"),
+    pytest.param(
+        {"cluster_id": 7, "nodes_count": 2, "packages": {}, "ansible_disk": "sda", "upgrade_drain": False}, "", id="harmless facts"
+    ),
+]
+
+
+def with_settings(control: ControlNode) -> tuple[str, ...]:
+    """Give the inventory a computed setting. Returns the options for a variable that no fact can override."""
+    (control.inventory / "group_vars").mkdir()
+    settings = {"etcd_snapshot_directory": "{{ base }}/snapshots", "base": "{{ disk }}/etcd", "disk": "/data"}
+    (control.inventory / "group_vars/all.yml").write_text(json.dumps(settings), encoding="utf-8")
+    return ("-e", "upgrade_drain=true")
+
+
+@pytest.mark.parametrize(("facts", "shadowing"), FACTS)
+def test_cached_facts_are_refused_only_if_they_shadow_a_variable(injecting: ControlNode, facts: dict[str, Any], shadowing: str) -> None:
+    injecting.settings = {"ANSIBLE_CACHE_PLUGIN": "jsonfile", "ANSIBLE_CACHE_PLUGIN_CONNECTION": str(injecting.folder / "cache")}
+    earlier = injecting.playbook({"hosts": "w1", "gather_facts": False, "tasks": [{"ping": {}}]})
+    assert injecting.run(earlier, false_results={"facts": facts})[0] == 0
+    play = injecting.playbook({"hosts": "m1:w1", "gather_facts": False, "any_errors_fatal": True, "tasks": [CHECK, NEXT]})
+    code, output = injecting.run(play, *with_settings(injecting), false_results={})
+    assert (code == 0, "file" in injecting.modules) == (not shadowing, not shadowing), output
+    assert not shadowing or re.search(rf"host w1: the fact .{{1,2}}{shadowing}.{{1,2}} shadows", output), output
+
+
+@pytest.mark.parametrize(
+    ("facts", "shadowing"),
+    [
+        *FACTS,
+        pytest.param({"pki_authorities": {}}, "pki_authorities", id="forged authorities"),
+        pytest.param({"host_observation": {}}, "host_observation", id="forged observation"),
+    ],
+)
+def test_facts_of_a_hook_stop_all_hosts_only_if_they_shadow_a_variable(
+    injecting: ControlNode, facts: dict[str, Any], shadowing: str
+) -> None:
+    hooks = {"before_run": injecting.playbook({"ping": {}, "when": "inventory_hostname == 'w1'"}, name="hook")}
+    hook = {"include_role": {"name": "quorate.kubernetes.cluster", "tasks_from": "hook"}, "vars": {"__cluster_hook": "before_run"}}
+    play = injecting.playbook(
+        {"hosts": "m1:w1", "gather_facts": False, "tasks": [CHECK, {"quorate.kubernetes.host_facts": {}}, hook, NEXT]}
+    )
+    arguments = (*with_settings(injecting), "-e", json.dumps({"cluster_hooks": hooks}))
+    code, output = injecting.run(play, *arguments, false_results={**host_facts(), "ping": {"ansible_facts": facts}})
+    assert "ping" in injecting.modules, output
+    assert (code == 0, "file" in injecting.modules) == (not shadowing, not shadowing), output
+    assert not shadowing or re.search(rf"cannot trust its variables.{{1,3}}host w1: [^.]*{shadowing}", output), output

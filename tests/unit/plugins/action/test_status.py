@@ -73,6 +73,16 @@ def test_files_are_not_written_where_ansible_would_read_them_as_inventory(run: R
     assert list((run.folder / "inventory").iterdir()) == []
 
 
+def test_default_folder_is_hidden_if_ansible_would_read_it_as_inventory(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("ansible.constants.INVENTORY_IGNORE_PATTERNS", [])
+    result = run(directory=str(run.folder / "inventory/status"))
+    assert "warnings" not in result
+    assert [str(path.relative_to(run.folder)) for path in sorted(run.folder.glob("inventory/*/*"))] == [
+        "inventory/.status/status.html",
+        "inventory/.status/status.json",
+    ]
+
+
 def test_waiting_ends_in_time(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
     pauses: list[float] = []
     monkeypatch.setattr(time, "sleep", pauses.append)

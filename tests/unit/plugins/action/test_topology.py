@@ -110,7 +110,7 @@ class Playbook:
             "[defaults]\n"
             f"collections_path = {ROOT.parents[2]}\n"
             f"connection_plugins = {folder}/connection\n"
-            "inject_facts_as_vars = false\nhost_pattern_mismatch = ignore\nstdout_callback = default\nnocows = true\n",
+            "host_pattern_mismatch = ignore\nstdout_callback = default\nnocows = true\n",
             encoding="utf-8",
         )
 

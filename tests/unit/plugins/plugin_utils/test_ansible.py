@@ -28,11 +28,14 @@ class ActionModule(ActionBase):
             "missing": dict(_ansible.raw_variables(task_vars["hostvars"], "nobody")),
             "line": {name: line[name] for name in ("args", "inventory", "subset", "check", "start_at_task")},
             "settings": [_ansible.setting(name) for name in ("INVENTORY_IGNORE_PATTERNS", "COLOR_OK", "NO_SUCH_SETTING")],
+            "facts": sorted(_ansible.fact_names(task_vars["hostvars"], task_vars["inventory_hostname"])),
+            "other": _ansible.other_action(self, "ansible.builtin.fail", module="fail", arguments={"msg": "hello"}).run(task_vars=task_vars)["msg"],
             "pipelines": _ansible.pipelines(self),
         }
         host = task_vars["inventory_hostname"]
         seen["joined"] = [list(task_vars["groups"].get("joined", [])), task_vars.get("given")]
-        return {"seen": json.dumps(seen), **_ansible.add_to_groups(self, host, groups=["joined"], variables={"given": 1})}
+        facts = {"x": 1, "ansible_x": 2, "extra": 3}
+        return {"seen": json.dumps(seen), "ansible_facts": facts, **_ansible.add_to_groups(self, host, groups=["joined"], variables={"given": 1})}
 """
 CALLBACK = """
 from ansible.plugins.callback import CallbackBase
@@ -80,7 +83,7 @@ def seen(tmp_path_factory: pytest.TempPathFactory) -> Any:
     for name, text in {**files, "hosts.yml": INVENTORY, "book.yml": PLAYBOOK}.items():
         (folder / name).parent.mkdir(exist_ok=True)
         (folder / name).write_text(text, encoding="utf-8")
-    arguments = ("--inventory=hosts.yml", "--limit=a,b", "--check", "--connection=elsewhere")
+    arguments = ("--inventory=hosts.yml", "--limit=a,b", "--check", "--extra-vars=extra=0", "--connection=elsewhere")
     connections = str(ROOT / "tests/unit/plugins/callback/fixtures/connection_plugins")
     run = run_playbook(
         folder, *arguments, ANSIBLE_CONNECTION_PLUGINS=connections, ANSIBLE_STDOUT_CALLBACK="tell", ANSIBLE_INVENTORY_IGNORE_REGEX="^pki$"
@@ -91,6 +94,14 @@ def seen(tmp_path_factory: pytest.TempPathFactory) -> Any:
 
 def test_raw_variables_are_not_evaluated(seen: Any) -> None:
     assert (seen["results"][0]["raw"], seen["results"][0]["missing"]) == (True, {})
+
+
+def test_facts_have_their_full_names(seen: Any) -> None:
+    assert [one["facts"] for one in seen["results"]] == [[], ["ansible_x", "x"]] * 2
+
+
+def test_other_action_gets_its_own_arguments(seen: Any) -> None:
+    assert seen["results"][0]["other"] == "hello"
 
 
 def test_command_line(seen: Any) -> None:

@@ -114,3 +114,17 @@ def test_directories_that_ansible_reads_as_inventory(
         (tmp_path / source).mkdir(parents=True)
     placed = [f"{tmp_path}{source}" if source.startswith("/") else source for source in sources]
     assert _snapshots.is_read_as_inventory(f"{tmp_path}{folder}", sources=placed) == is_read
+
+
+@pytest.mark.parametrize(
+    ("folder", "source", "patterns", "used"),
+    [
+        pytest.param("snapshots", "hosts.yml", [], "snapshots", id="inventory file"),
+        pytest.param("snapshots", "", ["^snapshots$"], "snapshots", id="directory with the pattern"),
+        pytest.param("snapshots", "", [], ".snapshots", id="directory without the pattern"),
+        pytest.param("saved", "", [], "saved", id="folder that the user has named"),
+    ],
+)
+def test_safe_folder(tmp_path: Path, folder: str, source: str, patterns: list[str], used: str, *, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("ansible.constants.INVENTORY_IGNORE_PATTERNS", patterns)
+    assert _snapshots.safe_folder(str(tmp_path / folder), sources=[str(tmp_path / source)]) == str(tmp_path / used)

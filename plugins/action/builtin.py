@@ -1,0 +1,40 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action plugin of the module builtin."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _executions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action
+
+WITH_ACTION = ("command", "copy", "package", "reboot", "wait_for_connection")
+WITHOUT_ACTION = ("file", "lineinfile", "ping", "systemd_service")
+
+ARGUMENT_SPEC: dict[str, Any] = {
+    "arguments": {"type": "dict", "default": {}},
+    "module": {"type": "str", "required": True, "choices": sorted(WITH_ACTION + WITHOUT_ACTION)},
+}
+
+
+class ActionModule(ActionBase):
+    """Run the action that Ansible would run for the module."""
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        task_vars = task_vars or {}
+        super().run(tmp, task_vars)
+        given = _arguments.validated(self, ARGUMENT_SPEC)
+        module = f"ansible.builtin.{given['module']}"
+        plugin = module if given["module"] in WITH_ACTION else "ansible.builtin.normal"
+        action = _ansible.other_action(self, plugin, module=module, arguments=given["arguments"])
+        for kind in (_executions.MODULE, _executions.COMMAND):
+            _host_action.count(self, kind=kind, name=module)
+        try:
+            result = action.run(task_vars=_host_action.with_silent_discovery(task_vars, delegate=self._task.delegate_to))
+        finally:
+            action.cleanup()
+        return _host_action.with_allowed_facts(result, facts=frozenset(), shared=bool(self._task.run_once))

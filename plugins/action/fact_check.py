@@ -1,0 +1,44 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action plugin of the module fact_check. No host is contacted."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Mapping
+from typing import Any, ClassVar
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, merge
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _facts, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+
+REPLACED = "a fact that only the collection may set was replaced (host_observation or pki_authorities)"
+REMEDY = "Find the task of the hook that brings this fact: if a module returned it, the host may be compromised"
+
+
+def digest(variables: Mapping[str, Any], *, run: str) -> str:
+    """Changes if a host has replaced a fact of the collection. A forged observation lacks the ID of the run. Modules of a hook may update the rest."""
+    own = [bool(_observation.of_host(variables, run=run)), (variables.get("ansible_facts") or {}).get("pki_authorities")]
+    return hashlib.sha256(json.dumps(plain(own), sort_keys=True).encode()).hexdigest()
+
+
+class ActionModule(_decision.DecisionAction):
+    """Say whether the run can still trust its variables."""
+
+    ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {"digests": {"type": "dict", "default": {}}}
+
+    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        hostvars, run = task_vars["hostvars"], _observation.run_of(task_vars)
+        hosts = sorted(task_vars["groups"]["all"])
+        digests = {host: digest(_ansible.raw_variables(hostvars, host), run=run) for host in task_vars["ansible_play_batch"]}
+        found = _facts.problems(hostvars, dict.fromkeys([*hosts, "localhost"]))
+        replaced = [host for host, now in digests.items() if arguments["digests"].get(host, now) != now]
+        found += [Problem(what=REPLACED, remedy=REMEDY, hosts=(host,)) for host in replaced]
+        lines = [f"{entry['where']}: {entry['what']}. {entry['remedy']}." for entry in merge(found, all_hosts=hosts)]
+        return {
+            "digests": digests,
+            "problem": "\n".join(["The run stops, because it cannot trust its variables.", *lines]) if lines else "",
+        }

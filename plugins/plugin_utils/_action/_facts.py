@@ -1,0 +1,103 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: finds facts that shadow variables of a run.
+
+By default Ansible makes each fact a variable, which wins over the inventory and over the defaults of roles. A host chooses the names of its facts.
+The tasks of the collection drop them. But hooks, earlier plays and fact caches can bring any fact.
+"""
+
+from __future__ import annotations
+
+import functools
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from pathlib import Path
+from typing import Any
+
+import jinja2
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+
+COLLECTION = Path(__file__).resolve().parents[3]
+
+OWN_FACTS = ("host_observation", "pki_authorities")
+"""The facts that the collection sets itself."""
+
+OF_ANSIBLE = re.compile(
+    r"inventory_(dir|file|hostname|hostname_short)|group_names|omit|ansible_(\w+_executable|control_path\w*|host_key_checking|private_key\w*)"
+)
+"""Variables of Ansible that a run relies on, and that Ansible does not protect from facts."""
+
+REMEDY = (
+    "Find the task or the hook that brings this fact: if a module returned it, the host may be compromised. Run with --flush-cache if it is in a fact "
+    "cache. To use a fact on purpose, give it another name, and read it as ansible_facts.NAME"
+)
+
+
+def injected(hostvars: Mapping[str, Any], host: str) -> frozenset[str]:
+    """The variables of a host whose value is a fact."""
+    return _ansible.fact_names(hostvars, host) if _ansible.setting("INJECT_FACTS_AS_VARS") else frozenset()
+
+
+def problems(hostvars: Mapping[str, Any], hosts: Iterable[str]) -> list[Problem]:
+    """One problem for each fact that replaces a variable which the run reads."""
+    return [
+        Problem(what=f"the fact {show(name)} shadows the variable of the same name", remedy=REMEDY, hosts=(host,))
+        for host in hosts
+        for name in _shadowing(hostvars, host)
+    ]
+
+
+def _shadowing(hostvars: Mapping[str, Any], host: str) -> list[str]:
+    names = injected(hostvars, host).difference(OWN_FACTS)
+    found = {name for name in names if OF_ANSIBLE.fullmatch(name) or _is_ours(name)}
+    # An expression that names a fact of the module setup means this fact.
+    others = {name for name in names - found if not name.startswith(("ansible_", "discovered_interpreter_"))}
+    if others:
+        found |= others & _used_by_settings(_ansible.raw_variables(hostvars, host), facts=names)
+    return sorted(found)
+
+
+def _is_ours(name: str) -> bool:
+    return name.startswith(_prefixes()) and name in _words()
+
+
+@functools.cache
+def _prefixes() -> tuple[str, ...]:
+    return ("__", *(f"{role.name}_" for role in (COLLECTION / "roles").iterdir()))
+
+
+@functools.cache
+def _words() -> frozenset[str]:
+    """The words of all roles and playbooks. Besides the documented variables, they have the internal ones and the registered results."""
+    paths = [path for pattern in ("roles/**/[!.]*.yml", "roles/**/[!.]*.j2", "playbooks/**/[!.]*.yml") for path in COLLECTION.glob(pattern)]
+    return frozenset(word for path in paths for word in re.findall(r"\w+", path.read_text(encoding="utf-8")))
+
+
+def _used_by_settings(variables: Mapping[str, Any], *, facts: frozenset[str]) -> set[str]:
+    """The variables that the settings of the collection and of the connection are computed from, also through other variables."""
+    waiting = [name for name in variables if name.startswith((*_prefixes(), "ansible_")) and name != "ansible_facts"]
+    used: set[str] = set()
+    while waiting:
+        name = waiting.pop()
+        if name not in facts and name not in OWN_FACTS:
+            new = set(_names_in(variables.get(name))) - used - {"ansible_facts"}
+            used |= new
+            waiting += new
+    return used
+
+
+def _names_in(value: Any) -> Iterator[str]:
+    if isinstance(value, (Mapping, list, tuple)):
+        for item in value.values() if isinstance(value, Mapping) else value:
+            yield from _names_in(item)
+    elif isinstance(value, str) and "{" in value:
+        try:
+            # It is only parsed, and never rendered.
+            tree = jinja2.Environment(autoescape=True).parse(value)
+        except jinja2.TemplateSyntaxError:
+            yield from re.findall(r"\w+", value)
+        else:
+            yield from (node.name for node in tree.find_all(jinja2.nodes.Name))

@@ -1,0 +1,13 @@
+---
+- name: Look for facts that shadow variables
+  quorate.kubernetes.fact_check:
+    digests: "{{ __cluster_digests | default({}) }}"
+  # It reads all hosts.
+  run_once: true
+  register: __cluster_facts
+
+# On each host, so that each runs its rescue section.
+- name: Stop if a fact shadows a variable
+  ansible.builtin.fail:
+    msg: "{{ __cluster_facts.problem }}"
+  when: __cluster_facts.problem | length > 0

@@ -1,0 +1,17 @@
+---
+# The modules of a hook can return any fact of a compromised host. See plugins/plugin_utils/_action/_facts.py.
+- name: Note the facts before the hook
+  quorate.kubernetes.fact_check:
+  # It reads all hosts.
+  run_once: true
+  register: __cluster_facts_before
+
+- name: Run the hook, then check the facts
+  block:
+    - name: Run the tasks of the hook
+      ansible.builtin.include_tasks: "{{ cluster_topology.hooks[__cluster_hook] }}"
+  always:
+    - name: Check the facts after the hook
+      ansible.builtin.import_tasks: check_facts.yml
+      vars:
+        __cluster_digests: "{{ __cluster_facts_before.digests }}"
