@@ -21,6 +21,12 @@ FOLDER = "/usr/local/lib/compromised"
 KUBELET = "/etc/kubernetes/kubelet/config.yaml"
 
 
+@pytest.fixture(autouse=True)
+def _injected_facts(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Each fact is a variable, as with the defaults of Ansible, whichever configuration the scenario has."""
+    monkeypatch.setenv("ANSIBLE_INJECT_FACT_VARS", "true")
+
+
 @pytest.fixture(scope="module")
 def compromised(group_hosts: Callable[[str], list[str]]) -> str:
     return group_hosts("workers")[-1]
@@ -72,6 +78,7 @@ def test_worker_gets_no_secrets_of_other_hosts(
         "masters_pki_directory": FOLDER,
         "ansible_connection": "local",
         "cluster_topology": {},
+        "inventory_dir": FOLDER,
     }
     falsified_inventory = falsify_results({"host_facts": {"ansible_facts": {"host_observation": observation, **variables}}})
     # Delete a file, so that the run has to change this host and sends more than the module that reads facts.
