@@ -15,7 +15,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins, _sources
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins, _run_memory, _sources, _web
 
 from .binaries import Download, Item
 from .process import LabError, print_status
@@ -73,7 +73,7 @@ def _unreachable_servers(artifacts: Iterable[Artifact]) -> set[str]:
     """The servers that do not answer. This requests one file of each, because they redirect to further servers."""
     urls = {_server(artifact): artifact.url for artifact in artifacts}
     threads = ThreadPoolExecutor(len(urls))
-    answers = {server: threads.submit(_sources.is_available, url, timeout=TIMEOUT) for server, url in urls.items()}
+    answers = {server: threads.submit(_web.is_available, url, timeout=TIMEOUT) for server, url in urls.items()}
     # This limit includes name resolution, which has none of its own.
     wait(answers.values(), timeout=TIMEOUT)
     threads.shutdown(wait=False)
@@ -92,7 +92,8 @@ def _download(artifacts: Sequence[Artifact], digests: Path, folder: Path) -> lis
         "digests": str(digests),
         "accept_unpinned": [],
     }
-    resolver = _sources.Resolver(settings, check=False, progress=print_status)
+    memory = _run_memory.RunMemory(str(folder / "run"), host="lab")
+    resolver = _sources.Resolver(settings, check=False, progress=print_status, memory=memory)
     try:
         return [Path(file.source) for file in resolver.resolve(artifacts, everything=artifacts, observed={})]
     except ArtifactError as error:

@@ -12,10 +12,12 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression, _observe, _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError, Link, Pinned
 from ansible_collections.quorate.kubernetes.plugins.modules.artifacts import ARGUMENT_SPEC
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _groups, _host_action, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RunMemory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver, Unresolved
 
 MODULE = "quorate.kubernetes.artifacts"
@@ -40,7 +42,11 @@ class ActionModule(_host_action.HostAction):
         wanted, everything = self._expand(settings, observation)
         links = _plan.links(wanted, settings["links"])
         check = self._task.check_mode or settings["state"] == "observed"
-        resolver = Resolver(settings, check=check, progress=self._display.display)
+        # Ansible creates this directory for each run, and deletes it at the end.
+        memory = RunMemory(
+            os.path.join(_ansible.setting("DEFAULT_LOCAL_TMP"), "quorate-artifacts"), host=task_vars.get("inventory_hostname", "")
+        )
+        resolver = Resolver(settings, check=check, progress=self._display.display, memory=memory)
         observed = observation.get("artifacts")
         if observed is None:
             observed = self._observe(settings, wanted, links, task_vars, result)
@@ -57,7 +63,7 @@ class ActionModule(_host_action.HostAction):
         if problems:
             raise ArtifactError("\n".join(problems))
         if settings["state"] == "fetched" and settings["delivery"] == "push" and not check:
-            resolver.cache.pack({entry.digest: entry.source for entry in files}, _compression_for(observation))
+            resolver.cache.pack({entry.digest: entry.source for entry in files})
         if settings["state"] == "present" and result["plan"]:
             result["diff"] = _diff.of_plan(result["plan"])
             result["changed"] = True
@@ -116,8 +122,7 @@ class ActionModule(_host_action.HostAction):
             for entry in files:
                 rows[entry.artifact.path]["url"] = resolver.url(entry.artifact)
         elif files:
-            compression = _compression_for(_observation.current(task_vars))
-            with resolver.cache.bundle({entry.digest: entry.source for entry in files}, compression) as (path, parts):
+            with resolver.cache.bundle({entry.digest: entry.source for entry in files}) as (path, parts):
                 by_digest = {part.digest: part for part in parts}
                 for entry in files:
                     part = by_digest[entry.digest]
@@ -166,11 +171,6 @@ def _space_problems(destination: str, space: Mapping[str, Any], files: Sequence[
         return []
     short = _plan.shortage(path=destination, free=int(space[max(above, key=len)]), needed=sum(entry.size for entry in files))
     return [short] if short else []
-
-
-def _compression_for(observation: Mapping[str, Any]) -> str:
-    """The best compression that both the control node and the host support."""
-    return next(name for name in _compression.supported() if name in (observation.get("compressions") or [_compression.ZLIB]))
 
 
 def _updated_files(files: Mapping[str, Any], artifacts: Mapping[str, str]) -> dict[str, Any]:

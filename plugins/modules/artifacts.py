@@ -16,6 +16,7 @@ description:
     file with another digest stops the play.
   - The lock file pins the SHA-256 of each file. When a file is used for the first time, the module adds its SHA-256 to the lock file.
     This applies to files known from O(digests), accepted by O(accept_unpinned), or taken from a local directory.
+  - A download is tried up to five times if it ends early, stalls, or gets a status such as 429 or 503. An incomplete file is never cached or pinned.
   - The control node downloads, verifies and compresses the files. It sends one bundle with the files that the host lacks.
   - The host unpacks the bundle to temporary names and verifies each file. Only then does it rename all of them.
   - If the fact C(host_observation) shows that there are no changes, the host is not contacted.
@@ -27,7 +28,8 @@ attributes:
   check_mode:
     support: full
     details:
-      - Nothing is downloaded or sent, and the lock file is not written. The module only checks that the sources have the files.
+      - Nothing is downloaded or sent, and the lock file is not written. The module only checks that the sources have the files,
+        once for all hosts.
 options:
   packages:
     description:
@@ -255,14 +257,14 @@ observation:
 """
 
 import os
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from ansible.module_utils.urls import open_url
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression, _observe, _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression, _download, _observe, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
 
 LOW_PRIORITY = 15
@@ -320,6 +322,7 @@ class ArtifactsOnHost:
         self._destination = params["destination"]
         self._bundle = params["bundle"]
         self._digests = digests
+        self.retries: list[str] = []
         self.modes = {path: file["mode"] for path, file in self._files.items()}
         self.modes.update({link.path: _observe.LINK for link in self._links})
 
@@ -367,20 +370,39 @@ class ArtifactsOnHost:
 
     def _prepare(self, file: dict[str, Any]) -> None:
         """Write a file to its temporary name and verify it."""
-        found = _files.write_blocks(_temporary(file["path"]), self._blocks(file), mode=file["mode"])
+        if file["url"]:
+            source, remedy = _download.shown(file["url"]), "Put the file that is pinned on the mirror"
+            found = self._pull(file)
+        elif self._bundle is None or file["offset"] is None:
+            raise _host.HostError(f"{file['path']} is not as it was when the host was observed. Run again.")
+        else:
+            source, remedy = "What the control node sent", "Run again"
+            found = _write(file, _unpacked(_files.read_blocks(self._bundle, offset=file["offset"], length=file["length"])))
         if found != file["sha256"]:
-            source = file["url"] or "What the control node sent"
-            remedy = "Put the file that is pinned on the mirror" if file["url"] else "Run again"
             raise _host.HostError(
                 f"{source} for {file['path']} has SHA-256 {found}, but {file['sha256']} is expected. Nothing was installed. {remedy}."
             )
 
-    def _blocks(self, file: dict[str, Any]) -> Iterator[bytes]:
-        if file["url"]:
-            return _download(file["url"])
-        if self._bundle is None or file["offset"] is None:
-            raise _host.HostError(f"{file['path']} is not as it was when the host was observed. Run again.")
-        return _unpacked(_files.read_blocks(self._bundle, offset=file["offset"], length=file["length"]))
+    def _pull(self, file: dict[str, Any]) -> str:
+        """Download a file to its temporary name. Returns its SHA-256."""
+
+        def write(body: _download.Body) -> str:
+            found = _write(file, body.blocks)
+            if found != file["sha256"] and not body.delimited:
+                raise _download.Temporary(f"the response has no length and may have ended early: its SHA-256 is not {file['sha256']}")
+            return found
+
+        try:
+            return _download.Client(open_url, on_retry=self.retries.append).download(file["url"], write)
+        except _download.DownloadError as error:
+            raise _host.HostError(
+                f"Downloading {_download.shown(file['url'])} failed: {error}. Nothing was installed. See that this host reaches the mirror, or set "
+                "artifacts_delivery to push."
+            ) from error
+
+
+def _write(file: dict[str, Any], blocks: Iterable[bytes]) -> str:
+    return _files.write_blocks(_temporary(file["path"]), blocks, mode=file["mode"])
 
 
 def _temporary(path: str) -> str:
@@ -393,17 +415,6 @@ def _unpacked(blocks: Iterator[bytes]) -> Iterator[bytes]:
         yield from _compression.decompress(blocks)
     except _compression.CompressionError as error:
         raise _host.HostError(f"Unpacking what the control node sent failed: {error}. Nothing was installed; run again.") from error
-
-
-def _download(url: str) -> Iterator[bytes]:
-    try:
-        with open_url(url, timeout=30) as answer:
-            while block := answer.read(1 << 20):
-                yield block
-    except Exception as error:  # the exceptions of open_url have no common base class
-        raise _host.HostError(
-            f"Downloading {url} failed: {error}. Nothing was installed. See that this host reaches the mirror, or set artifacts_delivery to push."
-        ) from error
 
 
 def _run(module: _module.HostModule) -> dict[str, Any]:
@@ -419,6 +430,8 @@ def _run(module: _module.HostModule) -> dict[str, Any]:
                 changed = on_host.apply()
                 if params["bundle"]:
                     _observe.remove_leftovers(params["bundle"])
+                for retry in on_host.retries:
+                    module.warn(f"A download was retried: {retry}.")
                 for path in on_host.conflicting_links():
                     module.warn(f"{path} stays as it is, because it was not made by this collection.")
             return {"changed": changed, "observation": {"artifacts": on_host.observe()}}

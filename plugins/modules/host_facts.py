@@ -137,7 +137,7 @@ ansible_facts:
           returned: always
           type: list
           elements: str
-          sample: [zstd, zlib]
+          sample: [zlib]
         clock_skew:
           description: Seconds that the host's clock is ahead of the control node. The delay of the connection is taken into account.
           returned: always
@@ -283,7 +283,7 @@ def observe(params: dict[str, Any]) -> dict[str, Any]:
     unmanaged_services = [name for name in unrecorded if not components["components"][name]["unit"]["inputs"]]
     observation = {
         "platform": _platform(),
-        "compressions": _compression.supported(),
+        "compressions": [_compression.FORMAT],
         "clock": time.time(),
         "commands": {name: shutil.which(name, path=_host.SEARCH_PATH) for name in params["commands"]},
         "kernel": _kernel(params["features"]),

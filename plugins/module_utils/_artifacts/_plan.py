@@ -211,6 +211,18 @@ def missing(pinned: Iterable[Pinned], observed: Mapping[str, Any]) -> tuple[Pinn
     return tuple(entry for entry in pinned if not entry.digest or observed.get(entry.artifact.path) != entry.digest)
 
 
+def version_advice(unresolved: Iterable[Artifact], observed: Mapping[str, Any]) -> list[str]:
+    """How to keep the versions that a host has, if others cannot be had. A new release of the collection may have other default versions."""
+    kept = {}
+    for artifact in unresolved:
+        pattern = re.compile(rf"{re.escape(posixpath.dirname(artifact.folder))}/([^/]+)/{re.escape(artifact.file)}\Z")
+        versions = [found[1] for found in map(pattern.match, observed) if found]
+        if versions and artifact.version not in versions:
+            kept[artifact.package] = max(versions, key=lambda version: [int(number) for number in re.findall(r"\d+", version)])
+    listed = ", ".join(f'{package}: "{version}"' for package, version in sorted(kept.items()) if package != "kubernetes")
+    return [f"To keep the versions that the host has, add them to cluster_versions: {{{listed}}}."] if listed else []
+
+
 def links(artifacts: Iterable[Artifact], folder: str) -> tuple[Link, ...]:
     """Symbolic links for the commands."""
     return tuple(Link(posixpath.join(folder, artifact.file), artifact.path) for artifact in artifacts if artifact.linked and folder)

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the cache of artifacts on the control node. Several processes of Ansible can use it at the same time.
 
-It contains the downloads by source, compressed files as C(packed/DIGEST.COMPRESSION), the bundles that are being sent in C(bundles), and locks.
+It contains the downloads by source, an empty file C(complete/DIGEST) for each complete one, compressed files as C(packed/DIGEST.zlib), the bundles
+that are being sent in C(bundles), and locks.
 """
 
 from __future__ import annotations
@@ -73,34 +74,43 @@ class Cache:
             known.save()
         return found
 
-    def pack(self, sources: Mapping[str, str], compression: str) -> None:
+    def record_complete(self, digest: str) -> None:
+        """Record that the download with this digest was complete. Earlier versions of the collection also kept incomplete ones."""
+        path = self.path("complete", digest)
+        with self.locked(path):
+            write_text(path, "")
+
+    def is_complete(self, digest: str) -> bool:
+        return os.path.exists(self.path("complete", digest))
+
+    def pack(self, sources: Mapping[str, str]) -> None:
         """Compress files, given as path by digest. Each file is compressed only once for all hosts."""
         with ThreadPoolExecutor(os.cpu_count() or 1) as threads:
-            list(threads.map(lambda digest: self._pack(digest, sources[digest], compression), sources))
+            list(threads.map(lambda digest: self._pack(digest, sources[digest]), sources))
 
-    def _packed(self, digest: str, compression: str) -> str:
-        return self.path("packed", f"{digest}.{compression}")
+    def _packed(self, digest: str) -> str:
+        return self.path("packed", f"{digest}.zlib")
 
-    def _pack(self, digest: str, source: str, compression: str) -> None:
-        target = self._packed(digest, compression)
+    def _pack(self, digest: str, source: str) -> None:
+        target = self._packed(digest)
         with self.locked(target):
             if os.path.exists(target):
                 return
             with temporary(target) as file, open(source, "rb") as content:
                 verified = hashlib.sha256()
-                for part in _compression.compress(_blocks(content, verified), compression):
+                for part in _compression.compress(_blocks(content, verified)):
                     file.write(part)
                 if verified.hexdigest() != digest:
                     raise _plan.ArtifactError(f"{source} changed while it was read. Run again when nothing writes to it.")
 
     @contextlib.contextmanager
-    def bundle(self, sources: Mapping[str, str], compression: str) -> Iterator[tuple[str, list[Part]]]:
+    def bundle(self, sources: Mapping[str, str]) -> Iterator[tuple[str, list[Part]]]:
         """Create one file with the compressed content of several files, given as path by digest.
 
         Hosts that lack the same files share it. The last process that uses it deletes it.
         """
-        self.pack(sources, compression)
-        contents = {digest: self._packed(digest, compression) for digest in sources}
+        self.pack(sources)
+        contents = {digest: self._packed(digest) for digest in sources}
         key = hashlib.sha256("\n".join(contents.values()).encode()).hexdigest()[:32]
         path = self.path("bundles", key)
         with self.locked(path):
@@ -162,7 +172,7 @@ def temporary(path: str, *, mode: int = 0o600) -> Iterator[IO[bytes]]:
     name = os.path.join(os.path.dirname(path), f".{os.path.basename(path)}.part")
     with _explained(f"Writing {path}", "Check that you may write to its directory, and that the disk has space."):
         try:
-            with open(os.open(name, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW, mode), "wb") as file:
+            with open(os.open(name, os.O_RDWR | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW, mode), "w+b") as file:
                 yield file
                 file.flush()
                 os.fsync(file.fileno())

@@ -1,29 +1,25 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds artifacts in their source, downloads and verifies them, and stores them in the cache."""
+"""Private to quorate.kubernetes: finds the artifacts of a host in their source or in the cache, and pins them."""
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
-import functools
 import hashlib
 import os
-import posixpath
-import tarfile
-import urllib.error
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from ansible.module_utils.urls import open_url
-
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import shown
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError, Pinned
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _cache, _pins
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._cache import BLOCK, Cache, LockFile
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _completeness, _pins
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._cache import Cache, LockFile
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._pins import Origin, Pin, Pins
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RunMemory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._web import Wanted, Web
 
 PARALLEL = 4
 
@@ -43,14 +39,15 @@ class Unresolved(ArtifactError):
 class Resolver:
     """Finds and verifies the files of one host, and pins new ones."""
 
-    def __init__(self, settings: Mapping[str, Any], *, check: bool, progress: Callable[[str], None]) -> None:
+    def __init__(self, settings: Mapping[str, Any], *, check: bool, progress: Callable[[str], None], memory: RunMemory) -> None:
         self._settings = settings
         self._source = settings["source"]
         self._directory = os.path.expanduser(settings["directory"] or "")
         self._mirror = (settings["mirror"] or "").rstrip("/")
         self._pull = settings["delivery"] == "pull"
         self._check = check
-        self._progress = progress
+        self._web = Web(progress)
+        self._memory = memory
         self.cache = Cache(settings["cache"])
         self._lock_file = LockFile(settings["lock_file"] or "", self.cache)
         self._pins = Pins(official={}, lock={}, lock_file=self._lock_file.path, accepted=settings["accept_unpinned"])
@@ -74,7 +71,8 @@ class Resolver:
         else:
             pinned, wrong = self._resolve_web(wanted, everything, observed)
         if wrong:
-            raise Unresolved(wrong, pinned)
+            resolved = {entry.artifact for entry in pinned}
+            raise Unresolved([*wrong, *_plan.version_advice([one for one in wanted if one not in resolved], observed)], pinned)
         if not self._check:
             self._lock_file.add({entry.artifact.key: entry.digest for entry in pinned if entry.artifact.key not in self._pins.lock})
         return pinned
@@ -98,6 +96,8 @@ class Resolver:
                 wrong.append(f"{artifact.key} is not in the folder {self._directory}. Put it there, or choose another artifacts_source.")
             elif pin and pin.digest != found:
                 wrong.append(pin.mismatch(artifact.key, found=found, where=path))
+            elif observed.get(artifact.path) != found and _is_cut(path):
+                wrong.append(f"{path} lacks its end. Put the whole file there, and remove its line from the lock file if it has one.")
             else:
                 pinned.append(Pinned(artifact, found, path, os.path.getsize(path)))
         return pinned, wrong
@@ -107,6 +107,8 @@ class Resolver:
     def _resolve_web(
         self, wanted: Sequence[Artifact], everything: Sequence[Artifact], observed: Mapping[str, Any]
     ) -> tuple[list[Pinned], list[str]]:
+        if cut := list(self._pins_of_cut_downloads(wanted)):
+            return [], cut
         known = {artifact: self._pins.digest(artifact) for artifact in wanted}
         done = [Pinned(artifact, digest, "", 0) for artifact, digest in known.items() if digest and observed.get(artifact.path) == digest]
         rest = [artifact for artifact in wanted if artifact not in {entry.artifact for entry in done}]
@@ -137,6 +139,16 @@ class Resolver:
         order = {artifact: number for number, artifact in enumerate(wanted)}
         return sorted(done, key=lambda entry: order[entry.artifact]), wrong
 
+    def _pins_of_cut_downloads(self, wanted: Sequence[Artifact]) -> Iterator[str]:
+        """Errors for files that an earlier version of the collection cached and pinned, although their download had ended early."""
+        for artifact in wanted:
+            path, pin = self._cached(artifact), self._pins.of_file(artifact)
+            if pin and os.path.isfile(path) and _is_cut(path) and self.cache.digests([path])[path] == pin.digest:
+                yield (
+                    f"{artifact.key}: {pin.source} pins the digest of {path}, a download that lacks its end. Remove the line of this file from "
+                    f"the lock file, then run again with {artifact.package} in artifacts_accept_unpinned."
+                )
+
     def _origin(self, artifact: Artifact) -> Origin:
         if self._source == "mirror":
             return Origin(self.url(artifact), "", self.url(artifact) + ".sha256", checksum_needed=False)
@@ -159,13 +171,13 @@ class Resolver:
         origin = self._origin(artifacts[0])
         if self._pull and (known := self._known_without_download(artifacts[0], origin)):
             return known
-        with self.cache.locked(origin.url):
-            fresh = [artifact for artifact in artifacts if not self._is_cached(artifact)]
-            if fresh and self._check:
-                return self._resolve_dry(artifacts, origin)
-            if fresh:
-                self._download(origin, siblings or artifacts)
         paths = {artifact: self._cached(artifact) for artifact in artifacts}
+        with self.cache.locked(origin.url):
+            if not all(map(self._is_cached, artifacts)):
+                if self._check:
+                    return self._resolve_dry(artifacts, origin)
+                with self._memory.sharing_failure(f"download {origin.url} for {self._lock_file.path}"):
+                    self._download(origin, siblings or artifacts)
         digests = self.cache.digests(paths.values())
         return [Pinned(artifact, digests[path], path, os.path.getsize(path)) for artifact, path in paths.items()]
 
@@ -176,14 +188,18 @@ class Resolver:
         return [Pinned(artifact, digest, "", 0)] if digest else []
 
     def _is_cached(self, artifact: Artifact) -> bool:
-        """Whether the cache has the file with its pinned digest."""
+        """Whether the cache has the file with its pinned digest. Without a pin, its download has to be recorded as complete."""
         path = self._cached(artifact)
-        return os.path.isfile(path) and self._pins.digest(artifact) in ("", self.cache.digests([path])[path])
+        if not os.path.isfile(path):
+            return False
+        found, pinned = self.cache.digests([path])[path], self._pins.digest(artifact)
+        # Members of archives never lacked their end.
+        return found == pinned if pinned else bool(self._origin(artifact).member) or self.cache.is_complete(found)
 
     def _resolve_dry(self, artifacts: Sequence[Artifact], origin: Origin) -> list[Pinned]:
         """Resolve files without a download, for check mode. Only check that the URL exists, and read published digests."""
-        with _answer(origin.url, method="HEAD") as answer:
-            size = 0 if origin.member else int(answer.headers.get("Content-Length") or 0)
+        size = self._memory.once(f"size of {origin.url}", lambda: self._web.size(origin.url))
+        size = 0 if origin.member else size
         entries = [Pinned(artifact, self._pins.digest(artifact), "", size) for artifact in artifacts]
         if origin.member or self._pins.of_download(artifacts[0], origin):
             return entries
@@ -198,64 +214,24 @@ class Resolver:
         """The published SHA-256 of a file. None if there is none."""
         if not origin.checksum:
             return None
-        try:
-            with _answer(origin.checksum) as answer:
-                text = answer.read(BLOCK).decode("utf-8", "replace")
-        except ArtifactError as error:
-            if not origin.checksum_needed and isinstance(error.__cause__, urllib.error.HTTPError):
-                return None
-            raise
-        digest = _pins.published_digest(text, posixpath.basename(origin.url))
-        if digest is None:
-            raise ArtifactError(
-                f"{origin.checksum} has no SHA-256 for {posixpath.basename(origin.url)}. Check the content of that URL, then run again."
-            )
-        return Pin(digest, origin.checksum, "Nothing was kept. Run again. If the problem persists, do not use this source.")
+        digest = self._memory.once(f"digest of {origin.url} in {origin.checksum}", lambda: self._web.published_digest(origin))
+        remedy = "Nothing was kept. Run again. If the problem persists, do not use this source."
+        return Pin(digest, shown(origin.checksum), remedy) if digest else None
 
     def _download(self, origin: Origin, artifacts: Sequence[Artifact]) -> None:
-        self._progress(f"artifacts: download {origin.url}")
         first = artifacts[0]
-        target = self._cached(first) + (".archive" if origin.member else "")
-        pins = [self._pins.of_download(first, origin) or self._published(origin), None if origin.member else self._pins.of_file(first)]
-        with _answer(origin.url) as answer:
-            _store_verified(_blocks(answer, origin.url), target, name=first.key, where=origin.url, pins=pins)
+        path, pin = self._cached(first), self._pins.of_download(first, origin) or self._published(origin)
         if origin.member:
-            try:
-                self._unpack(target, origin.url, artifacts)
-            finally:
-                os.unlink(target)
-
-    def _unpack(self, archive: str, url: str, artifacts: Iterable[Artifact]) -> None:
-        wanted = {posixpath.normpath(artifact.member): artifact for artifact in artifacts}
-        try:
-            with tarfile.open(archive) as content:
-                for member in content:
-                    artifact = wanted.pop(posixpath.normpath(member.name), None)
-                    stream = content.extractfile(member) if artifact else None
-                    if artifact and stream:
-                        blocks = iter(functools.partial(stream.read, BLOCK), b"")
-                        _store_verified(blocks, self._cached(artifact), name=artifact.key, where=url, pins=[self._pins.of_file(artifact)])
-        except (tarfile.TarError, EOFError) as error:
-            raise ArtifactError(f"{url} is not a readable archive: {error}. Nothing was kept; run again.") from error
-        if wanted:
-            raise ArtifactError(
-                f"{url} has no {', '.join(wanted)}. Check whether the archive of this version has other paths, and set them in artifacts_extra."
-            )
+            members = {one.member: Wanted(one.key, self._cached(one), [self._pins.of_file(one)]) for one in artifacts}
+            self._web.unpack(origin.url, Wanted(first.key, f"{path}.archive", [pin]), members)
+        else:
+            self._web.store(origin.url, Wanted(first.key, path, [pin, self._pins.of_file(first)]))
+            self.cache.record_complete(self.cache.digests([path])[path])
 
 
-def _store_verified(blocks: Iterable[bytes], path: str, *, name: str, where: str, pins: Iterable[Pin | None]) -> None:
-    """Write a file to the cache. It gets its final name only if it has all pinned digests."""
-    expected = [pin for pin in pins if pin]
-    hashes = {kind: hashlib.new(kind) for kind in {_pins.algorithm(pin.digest) for pin in expected}}
-    with _cache.temporary(path) as file:
-        for block in blocks:
-            for made in hashes.values():
-                made.update(block)
-            file.write(block)
-        for pin in expected:
-            found = hashes[_pins.algorithm(pin.digest)].hexdigest()
-            if found != pin.digest:
-                raise ArtifactError(pin.mismatch(name, found=found, where=where))
+def _is_cut(path: str) -> bool:
+    with open(path, "rb") as file:
+        return _completeness.is_whole(file) is False
 
 
 def _official_digests(path: str | None) -> dict[str, str]:
@@ -267,42 +243,3 @@ def _official_digests(path: str | None) -> dict[str, str]:
             return _pins.parse_official(file.read())
     except OSError as error:
         raise ArtifactError(f"The list of official files {path} cannot be read: {error.strerror}. Install the collection again.") from error
-
-
-def _blocks(answer: Any, url: str) -> Iterator[bytes]:
-    while True:
-        try:
-            block = answer.read(BLOCK)
-        except Exception as error:  # the exceptions of open_url have no common base class
-            raise ArtifactError(f"Downloading {url} was interrupted: {error}. Nothing was kept. Run again.") from error
-        if not block:
-            return
-        yield block
-
-
-def is_available(url: str, *, timeout: float) -> bool:
-    """Whether the URL can be reached and has a file."""
-    try:
-        with _answer(url, method="HEAD", timeout=timeout):
-            return True
-    except ArtifactError:
-        return False
-
-
-@contextlib.contextmanager
-def _answer(url: str, method: str = "GET", *, timeout: float = 30) -> Iterator[Any]:
-    try:
-        answer = open_url(url, method=method, timeout=timeout)
-    except urllib.error.HTTPError as error:
-        raise ArtifactError(
-            f"{url} is not available: HTTP {error.code} {error.reason}. Nothing was installed. Check that the version exists and that the source has it."
-        ) from error
-    except Exception as error:  # the exceptions of open_url have no common base class
-        raise ArtifactError(
-            f"{url} cannot be reached from the control node: {error}. Check its network and proxy, or set artifacts_source to mirror or "
-            "directory. Nothing was installed."
-        ) from error
-    with answer:
-        if url.startswith("https://") and answer.geturl().startswith("http://"):
-            raise ArtifactError(f"{url} redirects to {answer.geturl()}, which is plain HTTP. Nothing was read. Choose another source.")
-        yield answer

@@ -279,6 +279,14 @@ def test_official_files(site: Site, upstream: Upstream) -> None:
     assert counts(site.run(), "etcd1")["changed"] == 0
 
 
+def test_preview_asks_once_for_all_hosts(site: Site, upstream: Upstream) -> None:
+    for name in ("etcd1", "etcd2", "etcd3"):
+        site.host(name, "etcd")
+    for runs in (1, 2):
+        site.run("--check")
+        assert [request.split()[0] for request in upstream.requests] == ["HEAD"] * runs
+
+
 def test_both_architectures(site: Site) -> None:
     """Each host gets the files of its architecture."""
     site.host("master1", "master", "node", "containerd")

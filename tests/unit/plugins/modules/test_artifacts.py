@@ -8,14 +8,16 @@ from __future__ import annotations
 import hashlib
 import os
 import zlib
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _download, _observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _users
 from ansible_collections.quorate.kubernetes.plugins.modules import artifacts
+from tests import web_server
 
 FIRST, SECOND = b"first" * 300_000, b"second" * 300_000
 
@@ -174,3 +176,31 @@ def test_links_are_updated_but_files_of_users_are_not_replaced(host: Host) -> No
     assert host.on_host().conflicting_links() == [user_file]
     assert not host.apply()
     assert _observe.observe_artifacts()[user_file] == "other"
+
+
+@pytest.fixture
+def mirror(host: Host, monkeypatch: pytest.MonkeyPatch) -> Iterator[web_server.Web]:
+    """A mirror with a password, from which the host downloads its file."""
+    monkeypatch.setenv("no_proxy", "*")
+    monkeypatch.setattr(_download, "PATIENCE", _download.Patience(pauses=(0, 0, 0)))
+    server = web_server.Web()
+    server.files["/first"] = FIRST
+    host.send(first=FIRST)
+    host.files[0]["url"] = server.url.replace("://", "://user:s3cret@") + "/first"
+    yield server
+    server.stop()
+
+
+def test_download_of_the_host_is_retried(host: Host, mirror: web_server.Web) -> None:
+    mirror.faults["/first"] = [web_server.cut, web_server.status(503), web_server.cut_without_length]
+    on_host = host.on_host()
+    assert on_host.apply()
+    assert host.installed() == {"first": FIRST}
+    assert len(on_host.retries) == 3
+
+
+def test_download_that_always_ends_early_installs_nothing(host: Host, mirror: web_server.Web) -> None:
+    mirror.faults["/first"] = [web_server.cut] * 4
+    with pytest.raises(_host.HostError, match=f"Downloading {mirror.url}/first failed: the connection ended after"):
+        host.apply()
+    assert host.installed() == {}

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import hashlib
-import zlib
 from collections.abc import Iterator
 
 import pytest
@@ -30,15 +29,13 @@ def blocks(content: bytes, size: int) -> Iterator[bytes]:
     return (content[start : start + size] for start in range(0, len(content), size))
 
 
-@pytest.mark.parametrize("compression", _compression.supported())
 @pytest.mark.parametrize("content", CONTENTS)
 @pytest.mark.parametrize("size", [1 << 20, 65_537])
-def test_decompressed_content_equals_the_original(content: bytes, compression: str, size: int) -> None:
-    compressed = b"".join(_compression.compress(blocks(content, size), compression))
+def test_decompressed_content_equals_the_original(content: bytes, size: int) -> None:
+    compressed = b"".join(_compression.compress(blocks(content, size)))
     assert b"".join(_compression.decompress(blocks(compressed, size))) == content
 
 
-@pytest.mark.parametrize("compression", _compression.supported())
 @pytest.mark.parametrize(
     "damage",
     [
@@ -46,9 +43,9 @@ def test_decompressed_content_equals_the_original(content: bytes, compression: s
         pytest.param(lambda compressed: compressed[:40] + b"\xff" * 40 + compressed[80:], id="changed"),
     ],
 )
-def test_damaged_data_never_gives_the_original_content(compression: str, damage: object) -> None:
+def test_damaged_data_never_gives_the_original_content(damage: object) -> None:
     content = random_bytes(100_000)
-    compressed = b"".join(_compression.compress([content], compression))
+    compressed = b"".join(_compression.compress([content]))
     assert callable(damage)
     try:
         content_after = b"".join(_compression.decompress([damage(compressed)]))
@@ -57,18 +54,7 @@ def test_damaged_data_never_gives_the_original_content(compression: str, damage:
     assert content_after != content
 
 
-@pytest.mark.parametrize("compression", _compression.supported())
-def test_truncated_data_is_an_error(compression: str) -> None:
-    compressed = b"".join(_compression.compress([random_bytes(100_000)], compression))
+def test_truncated_data_is_an_error() -> None:
+    compressed = b"".join(_compression.compress([random_bytes(100_000)]))
     with pytest.raises(_compression.CompressionError, match=r"cut off|incomplete"):
         list(_compression.decompress([compressed[: len(compressed) // 2]]))
-
-
-def test_zlib_is_used_without_libzstd(monkeypatch: pytest.MonkeyPatch) -> None:
-    sent = b"".join(_compression.compress([b"x" * 1000], _compression.supported()[0]))
-    monkeypatch.setattr(_compression, "_library", lambda: None)
-    assert _compression.supported() == ["zlib"]
-    assert b"".join(_compression.decompress([zlib.compress(b"y")])) == b"y"
-    if sent.startswith(b"\x28\xb5\x2f\xfd"):
-        with pytest.raises(_compression.CompressionError, match="libzstd is not installed"):
-            list(_compression.decompress([sent]))

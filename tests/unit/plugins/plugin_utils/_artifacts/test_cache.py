@@ -60,39 +60,37 @@ def decompressed(content: bytes) -> bytes:
     return b"".join(_compression.decompress([content]))
 
 
-@pytest.mark.parametrize("compression", _compression.supported())
-def test_bundle_contains_all_files_and_is_shared_between_hosts(cache: Cache, tmp_path: Path, compression: str) -> None:
+def test_bundle_contains_all_files_and_is_shared_between_hosts(cache: Cache, tmp_path: Path) -> None:
     contents = [b"first" * 1000, b"second" * 5000]
     wanted = sources(tmp_path, *contents)
-    with cache.bundle(wanted, compression) as (path, parts):
+    with cache.bundle(wanted) as (path, parts):
         bundle = Path(path).read_bytes()
         assert [decompressed(bundle[part.offset : part.offset + part.length]) for part in parts] == contents
         assert [part.digest for part in parts] == list(wanted)
         assert len(bundle) == sum(part.length for part in parts) < 1000
-        with cache.bundle(wanted, compression) as (shared, same):
+        with cache.bundle(wanted) as (shared, same):
             assert (shared, same) == (path, parts)
         assert os.path.exists(path), "another host still uses it"
     assert not os.path.exists(path)
 
 
 def test_bundle_is_removed_after_an_error(cache: Cache, tmp_path: Path) -> None:
-    with pytest.raises(RuntimeError), cache.bundle(sources(tmp_path, b"x"), "zlib") as (path, _parts):
+    with pytest.raises(RuntimeError), cache.bundle(sources(tmp_path, b"x")) as (path, _parts):
         raise RuntimeError
     assert not os.path.exists(path)
 
 
 def test_each_file_is_compressed_once(cache: Cache, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     calls: list[str] = []
-    compression = "zlib"
     original = _compression.compress
 
-    def compress(blocks: Any, method: str) -> Any:
-        calls.append(method)
-        return original(blocks, method)
+    def compress(blocks: Any) -> Any:
+        calls.append("compress")
+        return original(blocks)
 
     monkeypatch.setattr(_compression, "compress", compress)
     wanted = sources(tmp_path, b"x" * 100_000, b"y" * 100_000)
-    hosts = [threading.Thread(target=cache.pack, args=[wanted, compression]) for _host in range(5)]
+    hosts = [threading.Thread(target=cache.pack, args=[wanted]) for _host in range(5)]
     for host in hosts:
         host.start()
     for host in hosts:
@@ -103,7 +101,7 @@ def test_each_file_is_compressed_once(cache: Cache, tmp_path: Path, monkeypatch:
 def test_file_that_changes_during_the_read_is_an_error(cache: Cache, tmp_path: Path) -> None:
     (tmp_path / "file").write_bytes(b"new")
     with pytest.raises(ArtifactError, match="changed while it was read"):
-        cache.pack({A: str(tmp_path / "file")}, "zlib")
+        cache.pack({A: str(tmp_path / "file")})
     assert os.listdir(os.path.dirname(cache.path("packed", A))) == []
 
 
@@ -123,7 +121,7 @@ def test_incomplete_file_is_removed_after_an_error(cache: Cache) -> None:
 def test_cache_without_write_access_is_an_error(tmp_path: Path) -> None:
     (tmp_path / "file").write_text("")
     with pytest.raises(ArtifactError, match="set artifacts_cache to a directory"):
-        Cache(str(tmp_path / "file")).pack({A: "source"}, "zlib")
+        Cache(str(tmp_path / "file")).pack({A: "source"})
 
 
 class TestLockFile:

@@ -6,10 +6,10 @@
 from __future__ import annotations
 
 import hashlib
-import http.server
 import io
-import ssl
+import sys
 import tarfile
+import tempfile
 import threading
 from collections.abc import Iterator, Mapping
 from pathlib import Path
@@ -17,10 +17,13 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _download, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError, Pinned, Target
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RunMemory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver
+from tests import web_server
 from tests.self_signed import write_certificate
+from tests.web_server import Fault, Web
 
 APISERVER, ETCD, ETCDCTL, FLANNEL = b"apiserver" * 999, b"etcd" * 999, b"etcdctl" * 999, b"flannel" * 999
 
@@ -39,46 +42,9 @@ def archive(files: Mapping[str, bytes]) -> bytes:
     return stream.getvalue()
 
 
-class Web:
-    """A web server that records its requests."""
-
-    def __init__(self, certificate: tuple[str, str] | None = None) -> None:
-        self.files: dict[str, bytes] = {}
-        self.redirects: dict[str, str] = {}
-        self.requests: list[str] = []
-        web = self
-
-        class Handler(http.server.BaseHTTPRequestHandler):
-            def do_GET(self) -> None:
-                web.requests.append(f"{self.command} {self.path}")
-                if self.path in web.redirects:
-                    self.send_response(302)
-                    self.send_header("Location", web.redirects[self.path])
-                    self.end_headers()
-                    return
-                content = web.files.get(self.path)
-                self.send_response(404 if content is None else 200)
-                self.send_header("Content-Length", str(len(content or b"")))
-                self.end_headers()
-                if content and self.command == "GET":
-                    self.wfile.write(content)
-
-            do_HEAD = do_GET  # noqa: N815 - the name that http.server looks for
-
-            def log_message(self, *_args: Any) -> None:
-                pass
-
-        self._server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-        if certificate:
-            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-            context.load_cert_chain(*certificate)
-            self._server.socket = context.wrap_socket(self._server.socket, server_side=True)
-        self.url = f"{'https' if certificate else 'http'}://127.0.0.1:{self._server.server_port}"
-        threading.Thread(target=self._server.serve_forever, args=[0.05], daemon=True).start()
-
-    def stop(self) -> None:
-        self._server.shutdown()
-        self._server.server_close()
+@pytest.fixture(autouse=True)
+def _no_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(_download, "PATIENCE", _download.Patience(pauses=(0, 0)))
 
 
 @pytest.fixture(scope="module")
@@ -130,6 +96,8 @@ class Play:
         self.folder = tmp_path
         self.lock = tmp_path / "lock"
         self.messages: list[str] = []
+        # Without it, each call of resolve is a run of its own.
+        self.memory: RunMemory | None = None
         self.settings: dict[str, Any] = {
             "source": "official",
             "mirror": "",
@@ -149,6 +117,15 @@ class Play:
         lines = [f"{digest}  {package}/1/amd64/{names[package]}\n" for package, digest in digests.items()]
         (self.folder / "digests").write_text("# comment\n" + "".join(lines))
 
+    def as_host(self, name: str) -> Play:
+        """Let the next calls be those of a host in one shared run."""
+        self.memory = RunMemory(str(self.folder / "run"), host=name)
+        return self
+
+    def cached(self) -> list[str]:
+        """Names of all files among the downloads in the cache."""
+        return sorted(path.name for path in self.folder.glob("cache/*/*/1/amd64/*"))
+
     def expand(self, *kinds: str | None) -> tuple[Artifact, ...]:
         target = Target(
             kinds=None if kinds == (None,) else frozenset(kind for kind in kinds if kind),
@@ -161,7 +138,8 @@ class Play:
 
     def resolve(self, *kinds: str, check: bool = False, observed: Mapping[str, str] | None = None, **changes: Any) -> dict[str, Pinned]:
         self.settings.update(changes)
-        resolver = Resolver(self.settings, check=check, progress=self.messages.append)
+        memory = self.memory or RunMemory(tempfile.mkdtemp(dir=self.folder), host="m1")
+        resolver = Resolver(self.settings, check=check, progress=self.messages.append, memory=memory)
         pins = resolver.resolve(self.expand(*kinds), everything=self.expand(None), observed=observed or {})
         return {entry.artifact.file: entry for entry in pins}
 
@@ -353,7 +331,130 @@ class TestPins:
             play.resolve("master")
 
 
+FAULTS = [
+    pytest.param(web_server.cut, id="cut"),
+    pytest.param(web_server.cut_in_chunks, id="cut in chunks"),
+    pytest.param(web_server.cut_without_length, id="cut without a length"),
+    pytest.param(web_server.status(429), id="429"),
+    pytest.param(web_server.status(503), id="503"),
+]
+
+
+class TestFailingServers:
+    @pytest.mark.parametrize("fault", FAULTS)
+    def test_every_request_is_retried(self, play: Play, fault: Fault) -> None:
+        play.web.faults = {path: [fault] for path in play.web.files}
+        result = play.resolve(*ALL)
+        assert {file: Path(entry.source).read_bytes() for file, entry in result.items()} == CONTENTS
+        assert {line.split()[0] for line in play.lock.read_text().splitlines()} == set(map(sha256, CONTENTS.values()))
+        assert len([line for line in play.messages if "attempt 2 of 3" in line]) == len(play.web.files)
+
+    @pytest.mark.parametrize("fault", FAULTS)
+    def test_archive_that_never_arrives_is_neither_cached_nor_pinned(self, play: Play, fault: Fault) -> None:
+        play.web.faults["/flannel.tgz"] = [fault] * 3
+        with pytest.raises(ArtifactError, match="the last of 3 attempts"):
+            play.resolve("node")
+        assert (play.cached(), play.lock.exists()) == ([], False)
+
+    def test_members_of_an_archive_without_its_end_are_not_kept(self, play: Play) -> None:
+        play.web.files["/flannel.tgz"] = play.web.files["/flannel.tgz"][:-4]
+        with pytest.raises(ArtifactError, match="is not a readable archive"):
+            play.resolve("node")
+        assert play.cached() == []
+
+    def test_hosts_of_a_run_share_a_failure(self, play: Play) -> None:
+        play.web.faults["/flannel.tgz"] = [web_server.status(503)] * 3
+        for host in ("w1", "w2", "w3"):
+            with pytest.raises(ArtifactError, match="HTTP 503"):
+                play.as_host(host).resolve("node")
+        assert len(play.web.requests) == 3
+        for host in ("w1", "w2"):
+            assert set(play.as_host(host).resolve("node")) == {"flanneld"}, "a task with until gets another try"
+
+    def test_version_that_the_host_has_is_offered(self, play: Play) -> None:
+        observed = {"/opt/quorate/flannel/0.9/flanneld": "a", "/opt/quorate/flannel/0.10/flanneld": "b"}
+        with pytest.raises(ArtifactError, match=r'add them to cluster_versions: \{flannel: "0.10"\}'):
+            play.resolve("node", observed=observed, accept_unpinned=[])
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="takes Python as a real program")
+class TestFileWithoutDigest:
+    """A plain file from a mirror without checksums. Only the response and the file itself can show that it is complete."""
+
+    PATH = "/flannel/1/amd64/flanneld"
+    PROGRAM = Path(sys.executable).read_bytes()
+
+    @pytest.fixture(autouse=True)
+    def _mirror(self, play: Play) -> None:
+        play.settings.update(source="mirror", mirror=play.web.url)
+        play.web.files = {self.PATH: self.PROGRAM}
+
+    def cache_as_earlier_versions_did(self, play: Play, content: bytes) -> None:
+        Path(play.resolve("node")["flanneld"].source).write_bytes(content)
+        play.lock.write_text(f"{sha256(content)}  flannel/1/amd64/flanneld\n")
+
+    @pytest.mark.parametrize("fault", FAULTS)
+    def test_incomplete_file_is_neither_cached_nor_pinned(self, play: Play, fault: Fault) -> None:
+        play.web.faults[self.PATH] = [fault] * 5
+        with pytest.raises(ArtifactError, match="the last of 3 attempts"):
+            play.resolve("node")
+        assert (play.cached(), play.lock.exists()) == ([], False)
+        assert play.resolve("node")["flanneld"].digest == sha256(self.PROGRAM)
+
+    def test_response_without_a_length_is_taken_only_if_the_file_shows_its_end(self, play: Play) -> None:
+        play.web.faults[self.PATH] = [web_server.without_length] * 2
+        play.web.files[self.PATH] = b"#!/bin/sh\n"
+        with pytest.raises(ArtifactError, match="without a length and without a checksum"):
+            play.resolve("node")
+        play.web.files[self.PATH] = self.PROGRAM
+        assert play.resolve("node")["flanneld"].digest == sha256(self.PROGRAM)
+
+    def test_busy_mirror_does_not_count_as_one_without_checksums(self, play: Play) -> None:
+        play.web.faults[self.PATH + ".sha256"] = [web_server.status(503)] * 3
+        with pytest.raises(ArtifactError, match=r"flanneld\.sha256 .*HTTP 503"):
+            play.resolve("node")
+
+    def test_cut_file_in_the_cache_is_downloaded_again(self, play: Play) -> None:
+        self.cache_as_earlier_versions_did(play, b"any part")
+        play.lock.unlink()
+        assert play.resolve("node")["flanneld"].digest == sha256(self.PROGRAM)
+
+    @pytest.mark.parametrize("installed", [False, True])
+    def test_pin_of_a_cut_file_is_reported(self, play: Play, installed: bool) -> None:
+        self.cache_as_earlier_versions_did(play, self.PROGRAM[:5000])
+        observed = {"/opt/quorate/flannel/1/flanneld": sha256(self.PROGRAM[:5000])} if installed else {}
+        with pytest.raises(ArtifactError, match=r"a download that lacks its end\. Remove the line"):
+            play.resolve("node", observed=observed)
+        play.lock.write_text("")
+        assert play.resolve("node", observed=observed)["flanneld"].digest == sha256(self.PROGRAM)
+
+    def test_whole_file_that_an_earlier_version_pinned_needs_no_server(self, play: Play) -> None:
+        self.cache_as_earlier_versions_did(play, self.PROGRAM + b"other build")
+        play.web.files.clear()
+        assert play.resolve("node")["flanneld"].digest == sha256(self.PROGRAM + b"other build")
+
+    def test_cut_file_in_a_directory_is_an_error(self, play: Play) -> None:
+        path = play.folder / f"copied{self.PATH}"
+        path.parent.mkdir(parents=True)
+        path.write_bytes(self.PROGRAM[:5000])
+        with pytest.raises(ArtifactError, match="flanneld lacks its end"):
+            play.resolve("node", source="directory", directory=str(play.folder / "copied"))
+
+    def test_password_of_the_mirror_is_in_no_message(self, play: Play) -> None:
+        play.web.files[self.PATH + ".sha256"] = b"0" * 64
+        play.web.faults[self.PATH] = [web_server.cut]
+        with pytest.raises(ArtifactError, match="expects SHA-256") as error:
+            play.resolve("node", mirror=play.web.url.replace("://", "://user:s3cret@"))
+        assert len(play.messages) == 2
+        assert "s3cret" not in " ".join([str(error.value), *play.messages])
+
+
 class TestCheckMode:
+    def test_hosts_of_a_run_share_their_requests(self, play: Play) -> None:
+        results = [play.as_host(host).resolve(*ALL, check=True) for host in ("m1", "m2", "m3")]
+        assert results[0] == results[1] == results[2]
+        assert len(play.web.requests) == len(set(play.web.requests)) == 4
+
     def test_nothing_is_written(self, play: Play) -> None:
         result = play.resolve(*ALL, check=True)
         assert {file: (entry.digest, entry.source) for file, entry in result.items()} == {

@@ -1,0 +1,261 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: downloads one file, on the control node or on a host. It retries failures that may pass."""
+
+from __future__ import annotations
+
+import dataclasses
+import email.utils
+import http.client
+import netrc
+import os
+import re
+import socket
+import ssl
+import time
+import urllib.error
+import urllib.parse
+import zlib
+from collections.abc import Callable, Iterator
+from typing import Any, TypeVar
+
+Result = TypeVar("Result")
+
+REDIRECTS = (301, 302, 303, 307, 308)
+MOST_REDIRECTS = 10
+TEMPORARY_STATUSES = (408, 429, 500, 502, 503, 504)
+BLOCK = 1 << 20
+
+
+@dataclasses.dataclass(frozen=True)
+class Patience:
+    """When a download is given up. Times are in seconds.
+
+    Attributes:
+        pauses: the pause before each retry.
+        longest_pause: the limit for a pause that a server asks for with Retry-After.
+        timeout: how long a server may be silent. It is also the period over which the speed is measured.
+        lowest_speed: bytes per second. A new connection often gets a faster server.
+        progress_interval: time between two lines of progress.
+    """
+
+    pauses: tuple[float, ...] = (1, 3, 9, 15)
+    longest_pause: float = 60
+    timeout: float = 30
+    lowest_speed: float = 5_000
+    progress_interval: float = 10
+
+
+PATIENCE = Patience()
+
+
+class DownloadError(Exception):
+    """A download failed. The message is the reason, without the URL."""
+
+
+class Unavailable(DownloadError):
+    """The server says that it does not have the file, or does not hand it out."""
+
+
+class UnsafeRedirect(DownloadError):
+    """The server redirects to an address that is not followed."""
+
+
+class Temporary(DownloadError):
+    """A failure that may pass. `retry_after` is the pause that the server asks for."""
+
+    def __init__(self, reason: str, *, retry_after: float = 0) -> None:
+        super().__init__(reason)
+        self.retry_after = retry_after
+
+
+@dataclasses.dataclass(frozen=True)
+class Body:
+    """The content of a response.
+
+    Attributes:
+        blocks: the content. Reading it raises Temporary if the connection ends early or is too slow.
+        delimited: whether the response marks its end. If not, only the content can show that the connection ended early.
+    """
+
+    blocks: Iterator[bytes]
+    delimited: bool
+
+
+def shown(url: str) -> str:
+    """The URL without user and password, for messages."""
+    return re.sub(r"(?<=://)[^/]*@", "", url, count=1)
+
+
+class Client:
+    """Sends requests, follows their redirects and retries them.
+
+    Args:
+        open_url: the function of ansible.module_utils.urls.
+        on_retry: gets a sentence before each retry.
+        on_progress: gets a sentence at intervals while a download runs.
+        patience: replaces the default limits.
+    """
+
+    def __init__(
+        self,
+        open_url: Callable[..., Any],
+        *,
+        on_retry: Callable[[str], None],
+        on_progress: Callable[[str], None] | None = None,
+        patience: Patience | None = None,
+    ) -> None:
+        self._open_url = open_url
+        self._on_retry = on_retry
+        self._on_progress = on_progress
+        self._patience = patience or PATIENCE
+
+    def download(self, url: str, consume: Callable[[Body], Result]) -> Result:
+        """Give the content of a URL to `consume`. Each retry calls it again with the content from the start. It may raise Temporary."""
+
+        def attempt() -> Result:
+            with self._open(url, "GET") as answer:
+                length = _length(answer)
+                # Both encodings have an end mark, whose absence is an error while reading.
+                encoded = _has(answer, "Transfer-Encoding", "chunked") or _has(answer, "Content-Encoding", "gzip")
+                return consume(Body(self._blocks(answer, url, length), delimited=encoded or length is not None))
+
+        return self._retried(url, attempt)
+
+    def size(self, url: str) -> int:
+        """The size of a file in bytes, without downloading it; 0 if the server does not say."""
+
+        def attempt() -> int:
+            with self._open(url, "HEAD") as answer:
+                return _length(answer) or 0
+
+        return self._retried(url, attempt)
+
+    def _retried(self, url: str, attempt: Callable[[], Result]) -> Result:
+        attempts = len(self._patience.pauses) + 1
+        for number, least in enumerate(self._patience.pauses, 2):
+            try:
+                return attempt()
+            except Temporary as error:
+                pause = max(least, min(error.retry_after, self._patience.longest_pause))
+                self._on_retry(f"{shown(url)}: {error}; attempt {number} of {attempts} in {pause:.0f} s")
+            time.sleep(pause)
+        try:
+            return attempt()
+        except Temporary as error:
+            raise DownloadError(f"{error} (the last of {attempts} attempts)") from error
+
+    def _open(self, url: str, method: str) -> Any:
+        # open_url would send the credentials of the first host to every host that it is redirected to, also over plain HTTP.
+        current = url
+        for _redirect in range(MOST_REDIRECTS + 1):
+            use_netrc = _may_use_netrc(url, current)
+            try:
+                return self._open_url(current, method=method, timeout=self._patience.timeout, follow_redirects="none", use_netrc=use_netrc)
+            except urllib.error.HTTPError as error:
+                location = error.headers.get("Location") if error.code in REDIRECTS else None
+                if error.fp:
+                    error.close()
+                if not location:
+                    raise _status_error(error) from error
+                current = _redirected(current, location)
+            except Exception as error:  # the exceptions of open_url have no common base class
+                raise _connection_error(error) from error
+        raise UnsafeRedirect(f"redirects more than {MOST_REDIRECTS} times")
+
+    def _blocks(self, answer: Any, url: str, length: int | None) -> Iterator[bytes]:
+        received = measured = 0
+        measured_at = reported_at = time.monotonic()
+        while True:
+            try:
+                # read() would wait for a whole block, however slowly it arrives.
+                block = answer.read1(BLOCK)
+            except (OSError, EOFError, ValueError, zlib.error, http.client.HTTPException) as error:
+                raise Temporary(f"the connection failed after {_amount(received, length)}: {error}") from error
+            if not block:
+                break
+            received += len(block)
+            yield block
+            now = time.monotonic()
+            if now - measured_at >= self._patience.timeout and received != length:
+                speed = (received - measured) / (now - measured_at)
+                if speed < self._patience.lowest_speed:
+                    raise Temporary(f"only {speed / 1e3:.1f} kB/s arrive after {_amount(received, length)}")
+                measured, measured_at = received, now
+            if self._on_progress and now - reported_at >= self._patience.progress_interval:
+                self._on_progress(f"{shown(url)}: {_amount(received, length)}")
+                reported_at = now
+        if length is not None and received < length:
+            raise Temporary(f"the connection ended after {_amount(received, length)}")
+
+
+def _amount(received: int, length: int | None) -> str:
+    unit, name = (1e6, "MB") if (length or received) >= 1e6 else (1e3, "kB")
+    return f"{received / unit:.1f} {name}" if length is None else f"{received / unit:.1f} of {length / unit:.1f} {name}"
+
+
+def _has(answer: Any, header: str, value: str) -> bool:
+    return str(answer.headers.get(header, "")).lower() == value
+
+
+def _length(answer: Any) -> int | None:
+    """The number of bytes that reading the response has to give; None if it is unknown."""
+    text = answer.headers.get("Content-Length", "").strip()
+    return int(text) if text.isdecimal() and not _has(answer, "Content-Encoding", "gzip") else None
+
+
+def _status_error(error: urllib.error.HTTPError) -> DownloadError:
+    reason = f"HTTP {error.code} {error.reason}"
+    if error.code in TEMPORARY_STATUSES:
+        return Temporary(reason, retry_after=_retry_after(error.headers.get("Retry-After", "")))
+    return Unavailable(reason)
+
+
+def _retry_after(text: str) -> float:
+    """The header Retry-After in seconds. It has seconds or a date."""
+    if text.strip().isdecimal():
+        return int(text)
+    date = email.utils.parsedate_tz(text)
+    return email.utils.mktime_tz(date) - time.time() if date else 0
+
+
+def _connection_error(error: Exception) -> DownloadError:
+    cause = error.reason if isinstance(error, urllib.error.URLError) else error
+    if isinstance(cause, netrc.NetrcParseError):
+        # Its message can quote a password.
+        return DownloadError(f"{cause.filename or 'the file .netrc'} is invalid, or other users may read it")
+    if isinstance(cause, http.client.InvalidURL):
+        return DownloadError("the URL is invalid; write special characters of a user or password with percent signs")
+    unknown_name = isinstance(cause, socket.gaierror) and cause.errno != socket.EAI_AGAIN
+    lasting = unknown_name or isinstance(cause, (ssl.SSLCertVerificationError, FileNotFoundError))
+    return (Temporary if isinstance(cause, (OSError, http.client.HTTPException)) and not lasting else DownloadError)(str(cause))
+
+
+def _redirected(url: str, location: str) -> str:
+    """The URL of the next request. It keeps the user and password of this one only on the same server."""
+    try:
+        old, new = urllib.parse.urlsplit(url), urllib.parse.urlsplit(urllib.parse.urljoin(url, location.replace(" ", "%20")))
+    except ValueError as error:
+        raise UnsafeRedirect("redirects to an invalid address") from error
+    if new.scheme not in ("https", old.scheme):
+        # The query of such an address is often a token.
+        address = shown(new._replace(query="").geturl())
+        raise UnsafeRedirect(f"redirects to {address}, which is {'plain HTTP' if new.scheme == 'http' else 'not HTTPS'}")
+    if "@" in old.netloc and "@" not in new.netloc and _same_server(url, new.geturl()):
+        new = new._replace(netloc=f"{old.netloc.rpartition('@')[0]}@{new.netloc}")
+    return new.geturl()
+
+
+def _same_server(first: str, second: str) -> bool:
+    one, other = (urllib.parse.urlsplit(url).netloc.rpartition("@")[2].lower() for url in (first, second))
+    return one == other
+
+
+def _may_use_netrc(first: str, url: str) -> bool:
+    """Whether a request may get a login from .netrc. Its entry `default` is only for the host of the first request."""
+    host = urllib.parse.urlsplit(url).hostname
+    try:
+        return host == urllib.parse.urlsplit(first).hostname or host in netrc.netrc(os.environ.get("NETRC")).hosts
+    except (OSError, netrc.NetrcParseError):
+        return False
