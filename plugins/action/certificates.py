@@ -30,6 +30,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "renew": {"type": "list", "elements": "str", "default": []},
     "renew_only": {"type": "bool", "default": False},
     "renew_before_days": {"type": "int", "default": _model.RENEW_BEFORE_DAYS},
+    "retired": {"type": "list", "elements": "path", "default": []},
 }
 
 
@@ -56,7 +57,11 @@ class ActionModule(_host_action.HostAction):
         except (_model.CertificateError, _authority.AuthorityError, _x509.X509Error, _local.LocalError) as error:
             result.update(failed=True, msg=str(error))
         result["executions"] = self._executions
-        return _observation.with_updated_facts(result, task_vars)
+        result = _observation.with_updated_facts(result, task_vars)
+        if "ansible_facts" in result:
+            # The host lists all its certificates. Merging would keep the retired ones.
+            result["ansible_facts"][_observation.FACT]["certificates"] = result["observation"]["certificates"]
+        return result
 
     def _work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         certificates, trust = _model.parse(arguments["certificates"], arguments["trust"])
@@ -64,22 +69,25 @@ class ActionModule(_host_action.HostAction):
         observation, contacted = self._observation([*certificates, *trust], task_vars)
         _authority.refuse_foreign(store, {task_vars.get("inventory_hostname", ""): observation["certificates"]})
         plan = Plan(store, observation, renew_before_days=arguments["renew_before_days"], renew=arguments["renew"])
+        in_use = {entry.path for entry in certificates} | {entry.path for entry in trust}
+        retired = [] if arguments["renew_only"] else sorted(set(arguments["retired"]) - in_use)
+        retiring = [f"retire {path}: it is no longer in use" for path in retired if path in observation["certificates"]]
         if arguments["renew_only"]:
             renewals = [renewal for renewal in map(plan.renewal, certificates) if renewal]
             certificates, trust, steps = tuple(one for one, _step in renewals), (), [step for _one, step in renewals]
         else:
             steps = [step for step in (*map(plan.certificate, certificates), *map(plan.trust, trust)) if step]
         known = {"observation": observation} if contacted else {}
-        if not steps:
+        if not steps and not retiring:
             return {"changed": False, "plan": [], **known}
         signing = {c.path: c for c in certificates if any(step.signs and step.path == c.path for step in steps)}
         for authority in sorted({certificate.authority for certificate in signing.values()}):
             # In check mode on a new cluster the authorities do not exist yet, and nothing is signed.
             if store.exists(authority) or not self._task.check_mode:
                 store.check_signer(authority)
-        words = [str(step) for step in steps]
+        words = [*map(str, steps), *retiring]
         report = {"changed": True, "plan": words, "diff": _diff.of_plan(words), **known}
-        wanted = Wanted(certificates, trust, steps)
+        wanted = Wanted(certificates, trust, steps, retired)
         if self._task.check_mode:
             return {**report, "observation": _observation.merged(observation, {"files": _predicted(wanted, store)})}
         return {**report, **self._apply(wanted, store, task_vars)}
@@ -108,6 +116,7 @@ class ActionModule(_host_action.HostAction):
                     {**_sent(certificate), **signed.get(certificate.path, {})} for certificate, _step in wanted.certificates_with_steps()
                 ],
                 "trust": [{**_sent(bundle), "content": _bundle(store, bundle)} for bundle in wanted.trust_with_steps()],
+                "retired": list(wanted.retired),
             },
             task_vars,
         )
@@ -126,11 +135,12 @@ class ActionModule(_host_action.HostAction):
 
 @dataclasses.dataclass(frozen=True)
 class Wanted:
-    """The wanted certificates and bundles of a host, with the planned steps."""
+    """The wanted certificates and bundles of a host, with the planned steps, and the paths of those that it no longer uses."""
 
     certificates: Sequence[_model.Certificate]
     trust: Sequence[_model.Trust]
     steps: Sequence[_plan.CertificateStep]
+    retired: Sequence[str]
 
     def certificates_with_steps(self) -> list[tuple[_model.Certificate, _plan.CertificateStep]]:
         steps = {step.path: step for step in self.steps}

@@ -191,6 +191,14 @@ options:
       - Renew a certificate this many days before it expires, but never before two thirds of its validity have passed.
     type: int
     default: 60
+  retired:
+    description:
+      - Paths of certificates and bundles that the host no longer uses. Paths that are also in O(certificates) or O(trust) are ignored.
+      - The playbook C(status) and the metrics of the host then no longer report their expiry.
+      - Their files stay on the host until M(quorate.kubernetes.host_reset) removes them. Nothing is retired with O(renew_only).
+    type: list
+    elements: path
+    default: []
   state:
     description:
       - With V(present), the certificates and bundles are installed.
@@ -298,6 +306,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "renew": {"type": "list", "elements": "str", "default": []},
     "renew_only": {"type": "bool", "default": False},
     "renew_before_days": {"type": "int", "default": _model.RENEW_BEFORE_DAYS},
+    "retired": {"type": "list", "elements": "path", "default": []},
     "state": {"type": "str", "choices": ["present", "requested", "observed"], "default": "present"},
 }
 
@@ -328,6 +337,7 @@ class CertificatesOnHost:
             (_model.parse_trust({name: entry[name] for name in entry if name != "content"}), entry["content"] or "")
             for entry in params["trust"]
         ]
+        self._retired = params.get("retired") or []
 
     def requested(self) -> dict[str, Any]:
         requests = {
@@ -349,7 +359,9 @@ class CertificatesOnHost:
         finally:
             # Record the files that were installed, even if a later one failed.
             _apply.record_installed(installed, [trust.path for trust, _content in self._trust])
-        return {"changed": bool(self._entries or self._trust)}
+        if self._retired:
+            _apply.retire(self._retired)
+        return {"changed": bool(self._entries or self._trust or self._retired)}
 
 
 def main() -> None:

@@ -82,7 +82,7 @@ def _possible_files(records: dict[str, dict[str, Any]]) -> list[str]:
     certificates, artifacts = _pki_observe.read_record(), _artifacts_observe.record()
     paths = [path for record in records.values() for path in record.get("files", [])]
     pairs = [path for path, entry in certificates["certificates"].items() for path in (path, entry["key"])]
-    paths += [*pairs, *certificates["trust"]]
+    paths += [*pairs, *certificates["trust"], *certificates["retired"]]
     paths += [path for path, mode in artifacts.items() if mode != _artifacts_observe.LINK or _is_our_link(path, artifacts)]
     # Include the temporary files that an interrupted run may have left.
     return [name for path in dict.fromkeys(paths) for name in (path, path + _pki_apply.NEW, _temporary_path(path))]

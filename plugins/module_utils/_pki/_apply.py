@@ -12,7 +12,7 @@ from __future__ import annotations
 import dataclasses
 import hashlib
 import os
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _users
@@ -117,6 +117,20 @@ def record_installed(installed: Mapping[str, tuple[_model.Certificate, str]], tr
             "authority": certificate.authority,
         }
     record["trust"] = sorted({*record["trust"], *trust})
+    in_use = {*record["certificates"], *(entry["key"] for entry in record["certificates"].values()), *record["trust"]}
+    record["retired"] = [path for path in record["retired"] if path not in in_use]
+    _files.write_json(_observe.RECORD, record)
+
+
+def retire(paths: Collection[str]) -> None:
+    """Record that certificates and bundles are no longer in use. Their files stay, because a program may read them until its restart."""
+    record = _observe.read_record()
+    files = [path for path in record["trust"] if path in paths]
+    for path in paths:
+        if entry := record["certificates"].pop(path, None):
+            files += [path, entry["key"]]
+    record["trust"] = [path for path in record["trust"] if path not in paths]
+    record["retired"] = sorted({*record["retired"], *files})
     _files.write_json(_observe.RECORD, record)
 
 

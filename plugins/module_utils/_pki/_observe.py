@@ -14,10 +14,14 @@ RECORD = _files.STATE_DIRECTORY + "/certificates.json"
 
 
 def read_record() -> dict[str, Any]:
-    """Certificates and CA bundles that the collection installed on this host: certificates by path, and paths of bundles."""
+    """What the collection installed on this host: certificates by path, paths of CA bundles, and paths of retired files, which are not in use."""
     record = _files.read_json(RECORD)
     record = record if isinstance(record, dict) else {}
-    return {"certificates": dict(record.get("certificates") or {}), "trust": list(record.get("trust") or [])}
+    return {
+        "certificates": dict(record.get("certificates") or {}),
+        "trust": list(record.get("trust") or []),
+        "retired": list(record.get("retired") or []),
+    }
 
 
 def observe_certificates(digests: Optional[_files.Digests] = None) -> dict[str, Any]:
@@ -39,7 +43,7 @@ def observe_certificates(digests: Optional[_files.Digests] = None) -> dict[str, 
 def observe_files(digests: Optional[_files.Digests] = None) -> dict[str, Any]:
     """The section C(files) of an observation, for certificates, keys and bundles."""
     record = read_record()
-    paths = [*record["certificates"], *(entry["key"] for entry in record["certificates"].values()), *record["trust"]]
+    paths = [*record["certificates"], *(entry["key"] for entry in record["certificates"].values()), *record["trust"], *record["retired"]]
     states = {path: _files.file_state(path, digests) for path in paths}
     return {path: None if state is None else dataclasses.asdict(state) for path, state in states.items()}
 

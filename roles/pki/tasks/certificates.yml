@@ -5,6 +5,7 @@
       {{ __pki_kinds | select('in', __pki_certificates) | map('extract', __pki_certificates) | flatten(levels=1) |
       map('combine', __pki_defaults) }}
     trust: "{{ __pki_kinds | select('in', __pki_trust) | map('extract', __pki_trust) | flatten(levels=1) | unique }}"
+    retired: "{{ __pki_paths }}"
     pki_directory: "{{ pki_directory }}"
     passphrase: "{{ pki_passphrase }}"
     renew: "{{ __pki_renew }}"

@@ -8,7 +8,8 @@ __reset_leaving_etcd: "{{ cluster_topology.etcd | select('in', ansible_play_host
 __reset_etcd_endpoints: "{{ __reset_staying_etcd | map('extract', cluster_topology.etcd_urls) | list }}"
 
 # Without this certificate the member was removed already. The role deletes it only after that.
-__reset_operator: "{{ (ansible_facts.host_observation.certificates['/etc/etcd/pki/operator.crt'] | default({})).pem | default('', true) }}"
+# Look for the file, because an interrupted run of remove has retired the certificate of a member that is still there.
+__reset_operator: "{{ (ansible_facts.host_observation.files['/etc/etcd/pki/operator.crt'] | default({}, true)).digest | default('') }}"
 __reset_leaves_etcd: "{{ inventory_hostname in __reset_leaving_etcd and __reset_staying_etcd | length > 0 and __reset_operator != '' }}"
 
 __reset_servers: "{{ cluster_topology.api.servers | dict2items | selectattr('key', 'in', __reset_staying_masters) | items2dict }}"

@@ -148,6 +148,14 @@ __pki_certificates:
       common_name: "flannel-{{ __pki_self.name }}"
       usages: [client]
 
+# Paths that released versions have used. If you change a path above, add the old one here.
+__pki_former_paths:
+  - /etc/kubernetes/kube-proxy/client.crt
+  - /etc/kubernetes/flanneld/etcd-client.crt
+
+# A host retires each of these that none of its kinds needs. Certificates that users install with the module are not affected.
+__pki_paths: "{{ (__pki_certificates.values() | list + __pki_trust.values() | list) | flatten | map(attribute='path') | list + __pki_former_paths }}"
+
 __pki_self: "{{ cluster_topology.hosts[inventory_hostname] }}"
 
 __pki_kinds: "{{ __pki_self.kinds + (['flannel_' ~ cluster_topology.flannel_store] if 'node' in __pki_self.kinds else []) }}"

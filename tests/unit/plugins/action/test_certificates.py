@@ -330,3 +330,50 @@ def test_certificates_of_another_ca_are_an_error(host: Host) -> None:
     result = host.run(pki_directory=str(host.root / "other"))
     assert "m1: certificates of CN=" in result["msg"]
     assert tree(host.root / "etc") == before
+
+
+# --- certificates that are no longer in use ----------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("deleted", [False, True], ids=["its component is turned off", "its component has removed the files"])
+def test_retired_certificate_is_no_longer_reported(host: Host, deleted: bool) -> None:
+    host.run()
+    server, client = (entry["path"] for entry in host.certificates)
+    host.certificates.pop()
+    for name in ("client.crt", "client.key") if deleted else ():
+        host.path(name).unlink()
+    before = tree(host.path(""))
+    planned = host.run(check=True, retired=[server, client])
+    assert sorted(_observe.observe_certificates()) == [client, server]
+    result = host.run(retired=[server, client])
+    assert (result["changed"], result["plan"]) == (True, planned["plan"])
+    assert result["plan"] == [f"retire {client}: it is no longer in use"]
+    assert list(_observe.observe_certificates()) == list(result["ansible_facts"]["host_observation"]["certificates"]) == [server]
+    assert tree(host.path("")) == before
+    # Components remove obsolete files only if they are observed.
+    assert bool(_observe.observe_files()[str(host.path("client.key"))]) is not deleted
+    again = host.run(retired=[server, client])
+    assert (again["changed"], host.executions) == (False, [])
+
+
+@pytest.mark.parametrize("renew_only", [False, True], ids=["another task has installed it", "only renewals"])
+def test_certificate_stays_in_use(host: Host, renew_only: bool) -> None:
+    host.run()
+    client = host.certificates.pop()["path"]
+    assert not host.run(retired=[client] if renew_only else [], renew_only=renew_only)["changed"]
+    assert client in _observe.observe_certificates()
+
+
+def test_bundle_is_retired_with_its_certificate(host: Host) -> None:
+    host.run()
+    host.run(certificates=[], trust=[], retired=[entry["path"] for entry in [*host.certificates, *host.trust]])
+    assert _observe.read_record() == {"certificates": {}, "trust": [], "retired": sorted(tree(host.path("")))}
+
+
+def test_retired_certificate_can_be_used_again(host: Host) -> None:
+    host.run()
+    paths = [entry["path"] for entry in host.certificates]
+    host.run(certificates=host.certificates[:1], retired=paths)
+    assert list(host.run(retired=paths)["signed"]) == paths[1:]
+    assert verified(host, "client")
+    assert (sorted(_observe.observe_certificates()), _observe.read_record()["retired"]) == (sorted(paths), [])
