@@ -55,6 +55,8 @@ plugin_routing:
       deprecation:
         removal_version: 2.0.0
         warning_text: It has no effect. Remove it from callbacks_enabled in ansible.cfg.
+    still_running:
+      deprecation: {removal_version: 2.0.0, warning_text: Use the callback quorate.kubernetes.progress.}
   vars:
     light_start:
       deprecation:
@@ -74,3 +76,31 @@ plugin_routing:
     host_reset: {action_plugin: quorate.kubernetes.host_module}
     served_certificates: {action_plugin: quorate.kubernetes.host_module}
     timer: {action_plugin: quorate.kubernetes.host_module}
+    # Deprecated names. docs/reference/deprecated.md lists them.
+    local_aside:
+      redirect: quorate.kubernetes.local_backup
+      deprecation: {removal_version: 2.0.0, warning_text: Use quorate.kubernetes.local_backup.}
+  action:
+    local_aside:
+      redirect: quorate.kubernetes.local_backup
+  filter:
+    batch_size:
+      deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.rollout.}
+    etcd_founding:
+      deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.etcd_bootstrap.}
+    etcd_removal_problem:
+      deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.etcd_quorum.}
+    etcd_replacements:
+      deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.etcd_spares.}
+    flannel_changes:
+      deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.preflight.}
+    host_problems:
+      deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.preflight.}
+    removal_plan:
+      deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.removal_plan.}
+    setting_changes:
+      deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.preflight.}
+    upgrade_findings:
+      deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.preflight.}
+    upgrade_steps:
+      deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.rollout.}

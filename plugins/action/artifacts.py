@@ -19,6 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _groups, _host_action, _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RunMemory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver, Unresolved
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
 
 MODULE = "quorate.kubernetes.artifacts"
 
@@ -30,11 +31,15 @@ class ActionModule(_host_action.HostAction):
         task_vars = task_vars or {}
         result: dict[str, Any] = super().run(tmp, task_vars)
         result.update(changed=False, executions=0, plan=[])
+        problems = _options.refusals(self._task.args, module="artifacts")
         settings = _arguments.validated(self, ARGUMENT_SPEC)
         try:
-            self._run(settings, task_vars, result)
+            # A refused task fetches nothing, and still reports its other problems.
+            self._run({**settings, "state": "observed"} if problems else settings, task_vars, result)
         except ArtifactError as error:
-            return {**result, "failed": True, "msg": str(error)}
+            problems.append(str(error))
+        if problems:
+            return {**result, "failed": True, "msg": "\n".join(problems)}
         return {**result, **_groups.add_to_groups(self, task_vars, [settings["group"] if result["plan"] else ""])}
 
     def _run(self, settings: dict[str, Any], task_vars: dict[str, Any], result: dict[str, Any]) -> None:

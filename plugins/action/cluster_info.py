@@ -5,10 +5,16 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 
 
 class ActionModule(_api.InfoAction):
     """Run the module with a client certificate."""
 
     GROUP = _api.NODE_OPERATORS
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        return _results.with_former_names("cluster_info", super().run(tmp, task_vars))

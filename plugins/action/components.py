@@ -10,11 +10,13 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
     _component_definitions,
+    _groups,
     _host_action,
     _observation,
     _templates,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _progress
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
 
 
 class ActionModule(_host_action.HostAction):
@@ -23,19 +25,29 @@ class ActionModule(_host_action.HostAction):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         task_vars = task_vars or {}
         result: dict[str, Any] = super().run(tmp, task_vars)
+        deprecated = _options.Components.read(self._task.args)
+        if deprecated.refusals:
+            return {**result, "failed": True, "msg": "\n".join(deprecated.refusals)}
+        result = deprecated.result({**result, **self._run(task_vars, apply=deprecated.apply)})
+        return result if result.get("failed") else {**result, **_groups.add_to_groups(self, task_vars, deprecated.group_names(result))}
+
+    def _run(self, task_vars: dict[str, Any], *, apply: bool) -> dict[str, Any]:
         try:
             entries, components = _component_definitions.parse(
                 self._task.args.get("components") or [], _templates.Templates(self, task_vars)
             )
         except _component_definitions.DefinitionError as error:
-            return {**result, "failed": True, "msg": str(error)}
+            return {"failed": True, "msg": str(error)}
         self._task.args["components"] = entries
         observation = _observation.current(task_vars)
         plans = _plan.plans(components, observation)
         # Without facts, the module checks the state of the host itself.
-        if observation and not any(plans):
-            return {**result, "changed": False, "plan": [], "actions": {}, "executions": 0}
-        return _observation.with_updated_facts({**result, **self._apply(components, plans, task_vars)}, task_vars)
+        if observation and not (apply and any(plans)):
+            words = [str(step) for steps in plans for step in steps]
+            return {"changed": False, "plan": words, "actions": _plan.actions(components, plans), "executions": 0}
+        if not apply:
+            self._task.check_mode = True
+        return _observation.with_updated_facts(self._apply(components, plans, task_vars), task_vars)
 
     def _apply(
         self, components: list[_model.Component], plans: list[list[_plan.ComponentStep]], task_vars: dict[str, Any]
@@ -44,7 +56,8 @@ class ActionModule(_host_action.HostAction):
         host = str(task_vars.get("inventory_hostname", ""))
         if not self._task.check_mode:
             self._display_lines(_progress.before(host, components, plans))
-        result: dict[str, Any] = self._execute_module("quorate.kubernetes.components", task_vars=task_vars)
+        arguments = _options.Components.for_module(self._task.args)
+        result: dict[str, Any] = self._execute_module("quorate.kubernetes.components", module_args=arguments, task_vars=task_vars)
         if result.get("changed") and "observation" in result:
             # A restart can change the Node object and the state of applied objects, so these facts are no longer valid.
             result["observation"] = {**result["observation"], "node": None, "objects": None}

@@ -16,6 +16,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _healing_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record, _replacement
 
@@ -28,12 +29,12 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "members": {"type": "list", "elements": "str", "default": []},
     "own_group": {"type": "bool", "default": True},
     "pairs": {"type": "dict", "default": {}},
-    "cooldown": {"type": "float", "default": 0},
+    "cooldown": {"type": "float", "default": 0, "aliases": ["pause"]},
     "per_day": {"type": "int", "default": 0},
     "remember": {"type": "bool", "default": False},
     "replaced": {"type": "dict", "default": {}},
     "spares": {"type": "list", "elements": "str", "default": []},
-    "state": {"type": "str", "choices": ["decided", "begun", "cancelled"], "default": "decided"},
+    "state": {"type": "str", "choices": ["decided", "begun", "cancelled", "forgotten"], "default": "decided"},
     "version": {"type": "str", "default": ""},
     "views": {"type": "dict", "default": {}},
 }
@@ -77,14 +78,16 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
+        deprecated = _options.Healing.read(self._task.args)
         arguments = _arguments.validated(self, ARGUMENT_SPEC)
         watch = Watch(arguments["directory"], now=time.time())
+        states = {"decided": self._decide, "begun": self._begin, "cancelled": self._cancel, "forgotten": self._cancel}
         try:
-            found = {"decided": self._decide, "begun": self._begin, "cancelled": self._cancel}[arguments["state"]](watch, arguments)
+            found = states[arguments["state"]](watch, arguments)
         except (_local.LocalError, _record.RecordError) as error:
             return {**result, "failed": True, "msg": f"Healing etcd failed on the control node: {error}"}
         plan = found["plan"]
-        return {**result, "changed": bool(plan), "diff": _diff.of_plan(plan), **found}
+        return deprecated.result({**result, "changed": bool(plan), "diff": _diff.of_plan(plan), **found})
 
     def _decide(self, watch: Watch, arguments: dict[str, Any]) -> dict[str, Any]:
         views = {str(name): _healing_plan.view_of(answer) for name, answer in arguments["views"].items()}

@@ -12,6 +12,7 @@ from typing import Any
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups, _host_action, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide
 
@@ -60,4 +61,4 @@ class ActionModule(_host_action.HostAction):
             result["warnings"] = [f"{task_vars['inventory_hostname']}: {warning}" for warning in _fitness.warnings(observation)]
             if join_groups:
                 result.update(_groups.add_to_groups(self, task_vars, groups(observation, versions=versions, kinds=kinds)))
-        return result
+        return _results.with_former_names("host_facts", result)

@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 
 
 class ActionModule(_host_action.HostAction):
@@ -15,4 +16,4 @@ class ActionModule(_host_action.HostAction):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
-        return {**result, **self._execute_module(task_vars=task_vars)}
+        return _results.with_former_names(self._task.action, {**result, **self._execute_module(task_vars=task_vars)})

@@ -15,6 +15,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _reset_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 
 ARGUMENT_SPEC: dict[str, Any] = {"paths": {"type": "list", "elements": "path", "required": True}}
 
@@ -50,6 +51,7 @@ class ActionModule(ActionBase):
                 os.rename(path, target)
             except OSError as error:
                 words = f"Renaming {path} on the control node failed: {error.strerror}. It was not moved. Fix the cause and run again."
-                return {**result, "failed": True, "msg": words}
+                result.update(failed=True, msg=words)
+                break
             result["backed_up"][path] = target
-        return result
+        return _results.with_former_names(self._task.action, result)

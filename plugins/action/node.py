@@ -10,6 +10,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _node_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
 
@@ -66,7 +67,7 @@ class ActionModule(_api.ApiAction):
             return {**result, **plan, "msg": f"There is no cluster yet: {error}", "waiting": [], "executions": 0}
         timeout = float(arguments.get("wait_timeout", 300))
         done = self.poll({**arguments, "identity": identity}, task_vars=task_vars, timeout=timeout, merge=together)
-        return {**result, **done}
+        return _results.with_former_names("node", {**result, **done})
 
 
 def _observed(task_vars: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:

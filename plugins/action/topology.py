@@ -26,6 +26,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
     _setting_checks,
     _templates,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _variables as _deprecated_variables
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._topology import problems, topology
 
@@ -96,6 +97,7 @@ class ActionModule(ActionBase):
             has_template=_templates.Templates(self, task_vars).has,
             tasks_problem=self._tasks_problem,
         )
+        _deprecated_variables.warn(settings.given.values())
         if found:
             return {**result, **_refusal(found, hosts=hosts)}
         if arguments["lock"] and folder and not self._task.check_mode:

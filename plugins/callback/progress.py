@@ -126,6 +126,9 @@ class CallbackModule(CallbackBase):
         for line in lines:
             self._display.display(line)
 
+    def _with_stage(self, line: str) -> str:
+        return f"{self._stage} {line}"
+
     def _end(self, result: Any) -> None:
         with self._known:
             self._running.pop((_ansible.host_of(result), _ansible.identity(_ansible.task_of(result))), None)
@@ -139,5 +142,5 @@ class CallbackModule(CallbackBase):
             with self._known:
                 running = list(self._running.values())
             for line in _run_report.long_tasks(running, since=since, now=now, interval=interval):
-                self._display.display(f"{self._stage} {line}", color=_ansible.setting("COLOR_VERBOSE"))
+                self._display.display(self._with_stage(line), color=_ansible.setting("COLOR_VERBOSE"))
             since = now

@@ -120,6 +120,13 @@ options:
     type: list
     elements: str
     default: []
+  refusals:
+    description:
+      - Deprecated. Use a task with M(ansible.builtin.assert).
+      - If the list is not empty, the task changes nothing and fails with these sentences.
+    type: list
+    elements: str
+    default: []
   group:
     description:
       - Group that the host joins if it lacks files. The task needs C(changed_when), because Ansible counts a new group as a change.
@@ -286,6 +293,13 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "lock_file": {"type": "path"},
     "digests": {"type": "path"},
     "accept_unpinned": {"type": "list", "elements": "str", "default": []},
+    "refusals": {
+        "type": "list",
+        "elements": "str",
+        "default": [],
+        "removed_in_version": "2.0.0",
+        "removed_from_collection": "quorate.kubernetes",
+    },
     "group": {"type": "str", "default": ""},
     "state": {"type": "str", "choices": ["fetched", "present", "observed"], "default": "present"},
     # Set by the action plugin.

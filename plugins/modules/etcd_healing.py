@@ -53,8 +53,10 @@ options:
   cooldown:
     description:
       - Minimum time between two replacements, in seconds.
+      - The alias C(pause) is deprecated.
     type: float
     default: 0
+    aliases: [pause]
   per_day:
     description:
       - Maximum number of replacements in 24 hours. V(0) means no limit.
@@ -83,8 +85,9 @@ options:
       - V(cancelled) decides again, and removes replacements from the record whose old members are running again.
       - V(begun) and V(cancelled) write files. First take the lock of the inventory with M(quorate.kubernetes.topology).
       - Before V(cancelled), query the members after you have the lock. Otherwise the record of a replacement that is still running could be lost.
+      - V(forgotten) is the deprecated name of V(cancelled).
     type: str
-    choices: [decided, begun, cancelled]
+    choices: [decided, begun, cancelled, forgotten]
     default: decided
   version:
     description:
@@ -123,12 +126,18 @@ decision:
     - C(action) is the decision, C(reason) explains it, and C(members) are the members concerned.
     - V(nothing) means that no member is dead. V(wait) means that a later call may decide otherwise. V(heal) means that spares replace the members now.
     - V(cancel) means that members are running again whose replacement was not finished. Call O(state=cancelled) then.
+    - A task that uses the alias C(pause) or O(state=forgotten) gets V(forget) instead of V(cancel).
     - V(refuse) means that a user has to solve the problem first.
   returned: with O(state=decided) and O(state=cancelled)
   type: dict
   sample: {action: wait, reason: "No answer from e2 for 60 s. A member is replaced after 300 s.", members: [e2]}
 unreachable_members:
   description: Names of the members whose hosts are unreachable.
+  returned: with O(state=decided) and O(state=cancelled)
+  type: list
+  elements: str
+silent:
+  description: Deprecated name of RV(unreachable_members).
   returned: with O(state=decided) and O(state=cancelled)
   type: list
   elements: str

@@ -138,6 +138,11 @@ ansible_facts:
           type: list
           elements: str
           sample: [zlib]
+        packings:
+          description: Deprecated name of RV(ansible_facts.host_observation.compressions).
+          returned: always
+          type: list
+          elements: str
         clock_skew:
           description: Seconds that the host's clock is ahead of the control node. The delay of the connection is taken into account.
           returned: always
@@ -206,6 +211,11 @@ ansible_facts:
           type: str
         unmanaged_services:
           description: Which of O(services) run without having been started by this collection.
+          returned: always
+          type: list
+          elements: str
+        strangers:
+          description: Deprecated name of RV(ansible_facts.host_observation.unmanaged_services).
           returned: always
           type: list
           elements: str

@@ -84,6 +84,10 @@ backed_up:
   returned: always
   type: dict
   sample: {/var/lib/etcd: /var/lib/etcd.backup-20261121T120000Z}
+moved_aside:
+  description: Deprecated name of RV(backed_up).
+  returned: always
+  type: dict
 foreign:
   description: Files in directories of the collection that the collection did not create, by directory. They are kept.
   returned: always

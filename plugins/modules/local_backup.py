@@ -45,4 +45,8 @@ backed_up:
   returned: always
   type: dict
   sample: {/srv/inventory/pki: /srv/inventory/pki.backup-20261121T120000Z.bak}
+moved_aside:
+  description: Deprecated name of RV(backed_up).
+  returned: when the task uses the deprecated module name C(local_aside)
+  type: dict
 """

@@ -208,6 +208,11 @@ daemonset_pods:
   returned: when O(state=drained)
   type: list
   elements: str
+stayed:
+  description: Deprecated name of RV(daemonset_pods).
+  returned: when O(state=drained)
+  type: list
+  elements: str
 blocked:
   description: Pods in RV(evicted) whose eviction a disruption budget would block now, and why.
   returned: when O(state=drained) in check mode

@@ -134,8 +134,8 @@ def _kernel_problems(kernel: Mapping[str, Any], *, features: Sequence[str], cgro
         )
 
 
-def setting_problems(settings: Mapping[str, Any], *, recorded: str) -> list[str]:
-    """Changes of settings that cannot change in an existing cluster: one sentence, or none.
+def setting_changes(settings: Mapping[str, Any], *, recorded: str) -> list[str]:
+    """How the settings differ from the recorded ones.
 
     Args:
         settings: the wanted settings.
@@ -147,7 +147,12 @@ def setting_problems(settings: Mapping[str, Any], *, recorded: str) -> list[str]
         return []
     if not isinstance(former, dict):
         return []
-    changes = [f"{name} from {former[name]} to {value}" for name, value in settings.items() if former.get(name, value) != value]
+    return [f"{name} from {former[name]} to {value}" for name, value in settings.items() if former.get(name, value) != value]
+
+
+def setting_problems(settings: Mapping[str, Any], *, recorded: str) -> list[str]:
+    """Changes of settings that cannot change in an existing cluster: one sentence, or none."""
+    changes = setting_changes(settings, recorded=recorded)
     if not changes:
         return []
     return [

@@ -130,10 +130,12 @@ RULES: Mapping[str, Rule] = {
         "a time as OnCalendar of systemd takes it, such as daily or *-*-* 02:00,", lambda value: value == "" or is_calendar(value)
     ),
     "etcd_snapshot_randomized_delay": _SECONDS,
+    "etcd_snapshot_spread": _SECONDS,
     "flannel_etcd_prefix": Rule("a path of plain names, such as /coreos.com/network,", is_path),
     "heal_after": _SECONDS,
     "heal_every": _numbers("a number of seconds", 1),
     "heal_cooldown": _SECONDS,
+    "heal_pause": _SECONDS,
     "heal_per_day": _numbers("a number (0 is any)", 0),
     "heal_watcher_unit": _texts("a name of a unit, such as quorate-watch,", _UNIT),
     "load_balancer_check_interval": _numbers("a number of milliseconds", 1, 60000),

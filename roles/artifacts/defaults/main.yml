@@ -29,3 +29,6 @@ artifacts_extra: {}
 
 # present installs the files. fetched only downloads and verifies them on the control node. The playbooks set it.
 artifacts_state: present
+
+# Deprecated. If the list is not empty, the role installs nothing and fails with these sentences.
+artifacts_refusals: []

@@ -78,6 +78,12 @@ argument_specs:
           - Further packages, or other settings of those that the collection installs, merged over them.
         type: dict
         default: {}
+      artifacts_refusals:
+        description:
+          - Deprecated. If the list is not empty, the role installs nothing and fails with these sentences.
+        type: list
+        elements: str
+        default: []
       artifacts_state:
         description:
           - V(fetched) downloads and verifies on the control node what the host lacks. A host that lacks files joins the group C(host_lacks_artifacts).

@@ -14,6 +14,7 @@
     lock_file: "{{ artifacts_lock_file }}"
     digests: "{{ __artifacts_digests }}"
     accept_unpinned: "{{ artifacts_accept_unpinned }}"
+    refusals: "{{ artifacts_refusals | default(omit, true) }}"
     state: "{{ artifacts_state }}"
     group: "{{ __artifacts_group | default('host_lacks_artifacts') if artifacts_state == 'fetched' else '' }}"
   register: __artifacts_result

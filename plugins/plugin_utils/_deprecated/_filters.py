@@ -1,0 +1,172 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the deprecated filters. Each converts its arguments for the decision that a module makes now, and the result back."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from typing import Any
+
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ansible_collections.quorate.kubernetes.plugins.action import etcd_bootstrap, preflight
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _bootstrap_plan, _healing_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _removal_plan
+
+Variables = Mapping[str, Any]
+
+UNIT_STEP = re.compile(r"(?P<verb>restart|start|stop) (?P<name>\S+)\.service")
+STAGES = {
+    _rollout_plan.RESTART_ETCD: "etcd",
+    _rollout_plan.RESTART_API_SERVERS: "api-servers",
+    _rollout_plan.RESTART_CONTROLLERS: "controllers",
+    _rollout_plan.RESTART_LEADING_CONTROLLERS: "controllers",
+    _rollout_plan.RESTART_NODES: "nodes",
+}
+
+
+def batch_size(_input: Sequence[str], hostvars: Variables) -> int | str:
+    size = _rollout_plan.batch_setting([hostvars[name] for name in sorted(_input)])
+    return int(size) if size.isdigit() else size
+
+
+def etcd_founding(_input: Variables, hostvars: Variables, *, data: str, cluster: str, token: str) -> dict[str, dict[str, Any]]:
+    return {
+        name: {
+            "action": "found" if one.action == _bootstrap_plan.BOOTSTRAP else one.action,
+            "reason": one.reason,
+            "aside": one.back_up,
+            "token": one.token,
+            "returns": one.returns,
+        }
+        for name, one in etcd_bootstrap.decisions(_input, hostvars, data=data, cluster=cluster, token=token).items()
+    }
+
+
+def etcd_removal_problem(_input: Iterable[Variables], names: Sequence[str]) -> str:
+    if not names:
+        return ""
+    peers = [_quorum.Peer(one["name"] or one["id"], learner=one["learner"], healthy=one["healthy"], cause=one["cause"]) for one in _input]
+    decision = _quorum.may_remove_all(peers, names)
+    return "" if decision.allowed else decision.explanation
+
+
+def etcd_replacements(_input: Variables, hostvars: Variables, *, dead: Sequence[str], data: str) -> dict[str, Any]:
+    """Unlike the module etcd_spares, it leaves the checks of preflight to the play."""
+    fixed = {str(member): str(spare) for member, spare in _input["etcd_replaced"].items() if spare in _input["etcd"]}
+    chosen = [spare for member, spare in fixed.items() if member in dead]
+    candidates = {}
+    for name, observed in _observation.of_hosts([*_input["etcd_spares"], *chosen], hostvars, run=_input["run"]).items():
+        has_data = observed and name not in chosen and observed["probes"].get(data) == "filled"
+        candidates[name] = f"it holds data of etcd in {data}" if has_data else "" if observed else "it could not be reached"
+    zones = {name: host["zone"] for name, host in _input["hosts"].items()}
+    pairs, problem = _healing_plan.pair(list(dead), candidates=candidates, zones=zones, fixed=fixed)
+    return {"pairs": dict(pairs), "problem": problem}
+
+
+def flannel_changes(_input: Variables, present: str | None) -> list[str]:
+    stored = _flannel.parse((present or "").encode(), ignore_damaged=True)
+    return _flannel.unsafe_changes(_input, stored, leases=False) if stored else []
+
+
+def host_problems(
+    _input: Variables, *, kinds: Sequence[str], clock_skew: float, free_space: int, features: Sequence[str], cgroup_v1: bool = False
+) -> list[str]:
+    # A fact of the first release lacks what later checks need.
+    observation = {"contents": {}, "unmanaged_services": _input.get("strangers", []), **_input}
+    observation["kernel"] = {"memory_cgroup": True, **_input["kernel"]}
+    # The filter has no argument that says what to do with firewalld, so it does not report it.
+    return _fitness.problems(
+        observation,
+        kinds=kinds,
+        clock_skew=clock_skew,
+        free_space=free_space,
+        features=features,
+        cgroup_v1=cgroup_v1,
+        firewall_configured=True,
+    )
+
+
+def removal_plan(
+    _input: Variables,
+    *,
+    hosts: Sequence[str],
+    members: Sequence[str],
+    inventory: Collection[str],
+    dead: Collection[str],
+    etcd: Sequence[Variables],
+    nodes: Sequence[Variables],
+    force: bool = False,
+) -> dict[str, list[Any]]:
+    leaving = {name: host["kinds"] for name, host in _input["leaving"].items()}
+    state = _removal_plan.ClusterState(leaving=leaving, inventory=inventory, dead=dead, etcd=etcd, nodes=nodes)
+    plan = _removal_plan.plan(_removal_plan.Request(tuple(hosts), tuple(members)), state, force=force)
+    return {
+        "problems": list(plan.problems),
+        "members": list(plan.members),
+        "drained": [{"name": name} for name in plan.drained],
+        "forgotten": [{"name": name} for name in plan.deleted],
+        "sentences": list(plan.sentences),
+    }
+
+
+def setting_changes(_input: Variables, noted: str | None) -> list[str]:
+    return _fitness.setting_changes(_input, recorded=noted or "")
+
+
+def upgrade_findings(_input: Variables, hostvars: Variables, *, minor: bool = False) -> dict[str, list[str]]:
+    errors, warnings = preflight.version_findings(_input, hostvars, minor=minor)
+    return {"refusals": ["Nothing was changed.", *errors] if errors else [], "notes": warnings}
+
+
+def upgrade_steps(_input: Variables, hostvars: Variables) -> list[dict[str, Any]]:
+    observations = _observation.of_cluster(_input, hostvars)
+    plans = {name: _host_plan(hostvars[name]) for name in observations}
+    by_hostname = {observation["platform"]["hostname"]: name for name, observation in observations.items()}
+    answers = (_observation.registered(hostvars, plans, name, key="leaders") for name in ("upgrade_cluster", "masters_cluster"))
+    leaders = next(filter(None, answers), {}).get("leaders") or {}
+    cluster = _rollout_plan.Cluster(
+        masters=_input["masters"],
+        leader=_observation.registered(hostvars, plans, "etcd_cluster", key="leader").get("leader"),
+        leaders={name: by_hostname.get(host, host) for name, host in leaders.items()},
+        down={
+            (host, name)
+            for host, observation in observations.items()
+            for name, component in observation["components"].items()
+            if (component.get("unit") or {}).get("active") != "active"
+        },
+        batch=str(batch_size([name for name, plan in plans.items() if plan.node and name not in _input["masters"]], hostvars)),
+    )
+    found: list[dict[str, Any]] = []
+    for number, step in enumerate(_rollout_plan.steps(plans, cluster), 1):
+        stage, restarts = STAGES[step.stage], list(step.actions)
+        # Controllers that lead and those that do not were one stage.
+        batch = sum(one["stage"] == stage for one in found) if stage == "controllers" else step.batch
+        waits = (_rollout_plan.DRAINED if step.drained else "") + _rollout_plan.CONDITIONS[step.stage]
+        text = f"{number}. {step.host}: restart {', '.join(restarts)}; {waits}"
+        found.append({"stage": stage, "batch": batch, "host": step.host, "restarts": restarts, "waits": waits, "text": text})
+    return found
+
+
+def _host_plan(variables: Variables) -> _rollout_plan.HostPlan:
+    """The plan of a host, from the registered results of the module components."""
+
+    def actions(role: str) -> dict[str, str]:
+        result = variables.get(f"{role}_plan") or {}
+        steps = map(UNIT_STEP.match, result.get("plan") or []) if result.get("step") == "change" else ()
+        return {step["name"]: step["verb"] for step in steps if step}
+
+    return _rollout_plan.HostPlan(
+        etcd=_plan.host_action(actions("etcd")),
+        control_plane=actions("masters"),
+        node=actions("workers"),
+        drain=boolean(variables.get("upgrade_drain", True)),
+    )

@@ -1,0 +1,103 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: deprecated options of modules. The arguments stay in the task, because Ansible reuses it for retries."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Mapping
+from typing import Any
+
+from ansible.errors import AnsibleActionFail
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results, _warning
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _healing_plan
+
+ASSERT = "Use a task with ansible.builtin.assert"
+REFUSALS = {"type": "list", "elements": "str", "default": []}
+STEPS = {_plan.UNCHANGED: "keep", _plan.START: "build", _plan.RESTART: "change"}
+
+
+def _read(arguments: Mapping[str, Any], *, module: str, specification: Mapping[str, Any], instead: str) -> dict[str, Any]:
+    """The validated values of options, or their defaults. Warns about those that the task sets."""
+    given = {name: arguments[name] for name in specification if name in arguments}
+    for name in given:
+        _warning.deprecated(f"The option {name} of quorate.kubernetes.{module}", instead=instead)
+    checked = ArgumentSpecValidator(specification).validate({name: value for name, value in given.items() if value is not None})
+    if checked.error_messages:
+        raise AnsibleActionFail(f"Invalid arguments of quorate.kubernetes.{module}: {'; '.join(checked.error_messages)}")
+    return dict(checked.validated_parameters)
+
+
+def refusals(arguments: Mapping[str, Any], *, module: str) -> list[str]:
+    """The reasons why the play wants the task to fail."""
+    return list(_read(arguments, module=module, specification={"refusals": REFUSALS}, instead=ASSERT)["refusals"])
+
+
+@dataclasses.dataclass(frozen=True)
+class Components:
+    """The deprecated options of the module components."""
+
+    refusals: list[str]
+    apply: bool
+    group: str | None
+    groups: list[str]
+    step: str | None
+
+    @classmethod
+    def read(cls, arguments: Mapping[str, Any]) -> Components:
+        if "disturb" in arguments:
+            _warning.deprecated("The option disturb of quorate.kubernetes.components", instead="Rename it to allow_restart")
+        specification = {
+            "apply": {"type": "bool", "default": True},
+            "group": {"type": "str"},
+            "groups": {"type": "list", "elements": "str", "default": []},
+            "step": {"type": "str"},
+        }
+        planning = _read(arguments, module="components", specification=specification, instead="Use quorate.kubernetes.component_plan")
+        return cls(refusals=refusals(arguments, module="components"), **planning)
+
+    @classmethod
+    def for_module(cls, arguments: Mapping[str, Any]) -> dict[str, Any]:
+        """The arguments that the host gets."""
+        own = {field.name for field in dataclasses.fields(cls)}
+        current = {name: value for name, value in arguments.items() if name not in own}
+        if "disturb" in current:
+            current["allow_restart"] = current.pop("disturb")
+        return current
+
+    def result(self, result: Mapping[str, Any]) -> dict[str, Any]:
+        """The result with its deprecated values. A task that only plans has changed nothing."""
+        step = {"step": STEPS[_plan.host_action(result["actions"])]} if "actions" in result else {}
+        return {**_results.with_former_names("components", result), **step, **({} if self.apply else {"changed": False})}
+
+    def group_names(self, result: Mapping[str, Any]) -> list[str]:
+        """The groups that the host joins after this result."""
+        step = self.step or result.get("step", STEPS[_plan.UNCHANGED])
+        return [*([f"{self.group}_{step}"] if self.group and step != STEPS[_plan.UNCHANGED] else []), *self.groups]
+
+
+@dataclasses.dataclass(frozen=True)
+class Healing:
+    """Whether a task of the module etcd_healing uses a deprecated name. Such a task expects the former name of the decision too."""
+
+    former: bool
+
+    @classmethod
+    def read(cls, arguments: Mapping[str, Any]) -> Healing:
+        forgotten = arguments.get("state") == "forgotten"
+        if forgotten:
+            _warning.deprecated("The state forgotten of quorate.kubernetes.etcd_healing", instead="Use the state cancelled")
+        if "pause" in arguments:
+            _warning.deprecated("The option pause of quorate.kubernetes.etcd_healing", instead="Rename it to cooldown")
+        return cls(former=forgotten or "pause" in arguments)
+
+    def result(self, result: Mapping[str, Any]) -> dict[str, Any]:
+        """The result with its deprecated values."""
+        complete = _results.with_former_names("etcd_healing", result)
+        if self.former and complete.get("decision", {}).get("action") == _healing_plan.CANCEL:
+            complete["decision"] = {**complete["decision"], "action": "forget"}
+        return complete
