@@ -21,6 +21,8 @@ HERE = Path(__file__).resolve().parent
 SECRET = "KEY-OF-THE-AUTHORITY"
 # These send nothing to the hosts. Three of them start the playbooks heal and renew_certificates, which are tested here.
 WITHOUT_HOSTS = ("heal_by_event", "monitoring", "schedule_renewal", "watch_etcd")
+# The module that shows that these playbooks have reached a host. The others observe the hosts.
+WITHOUT_OBSERVATION = {"heal": "etcd_info", "kubeconfig": "manifests"}
 PLAYBOOKS = sorted(path.stem for path in (ROOT / "playbooks").glob("*.yml") if path.stem not in WITHOUT_HOSTS)
 
 OBSERVATION: dict[str, Any] = {
@@ -154,7 +156,7 @@ def test_facts_cannot_override_variables(control: ControlNode, playbook: str) ->
     }
     before = control.files()
     _code, output = control.run(playbook, *ARGUMENTS, false_results={**host_facts(), "facts": facts})
-    assert "host_facts" in control.modules, output
+    assert WITHOUT_OBSERVATION.get(playbook, "host_facts") in control.modules, output
     assert "shadows" not in output
     assert SECRET not in control.sent
     assert {path: digest for path, digest in control.files().items() if before.get(path) != digest} == {}
