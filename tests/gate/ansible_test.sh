@@ -18,4 +18,11 @@ done
 PATH=$(tr : '\n' <<<"$PATH" | grep -v '/shims/*$' | paste -sd :)
 copy=$("$here/copy_collection.sh")
 cd "$copy"
+
+# ansible-test 2.22 installs a dependency of pylint from GitHub. So that only package registries are needed, 2.21 runs this one test.
+if [ "$1" = sanity ] && [[ " $* " != *" --test"* ]] && [[ $(ansible-test --version) == *" 2.22."* ]]; then
+    ansible-test "$@" --skip-test pylint
+    environment=$("$here/ansible_environment.sh" 2.21)
+    PATH=$environment/bin:$PATH exec ansible-test "$@" --test pylint
+fi
 exec ansible-test "$@"
