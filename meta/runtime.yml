@@ -83,24 +83,35 @@ plugin_routing:
   action:
     local_aside:
       redirect: quorate.kubernetes.local_backup
+  # Ansible loads all filters of a folder together, and warns about each file with a deprecated name. So these have their own folder and file names.
   filter:
     batch_size:
+      redirect: quorate.kubernetes.deprecated.former_batch_size
       deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.rollout.}
     etcd_founding:
+      redirect: quorate.kubernetes.deprecated.former_etcd_founding
       deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.etcd_bootstrap.}
     etcd_removal_problem:
+      redirect: quorate.kubernetes.deprecated.former_etcd_removal_problem
       deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.etcd_quorum.}
     etcd_replacements:
+      redirect: quorate.kubernetes.deprecated.former_etcd_replacements
       deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.etcd_spares.}
     flannel_changes:
+      redirect: quorate.kubernetes.deprecated.former_flannel_changes
       deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.preflight.}
     host_problems:
+      redirect: quorate.kubernetes.deprecated.former_host_problems
       deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.preflight.}
     removal_plan:
+      redirect: quorate.kubernetes.deprecated.former_removal_plan
       deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.removal_plan.}
     setting_changes:
+      redirect: quorate.kubernetes.deprecated.former_setting_changes
       deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.preflight.}
     upgrade_findings:
+      redirect: quorate.kubernetes.deprecated.former_upgrade_findings
       deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.preflight.}
     upgrade_steps:
+      redirect: quorate.kubernetes.deprecated.former_upgrade_steps
       deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.rollout.}

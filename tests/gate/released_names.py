@@ -64,8 +64,9 @@ def documented(root: Path) -> set[str]:
     routes = _load((root / "meta/runtime.yml").read_text(encoding="utf-8")).get("plugin_routing", {})
     for kind in KINDS:
         files = {path.stem: path for path in root.glob(f"plugins/{kind}/[a-z]*.py")}
-        redirects = {name: route["redirect"].rpartition(".")[2] for name, route in routes.get(kind, {}).items() if "redirect" in route}
-        files |= {name: files[target] for name, target in redirects.items() if target in files}
+        redirects = {name: route["redirect"].split(".")[2:] for name, route in routes.get(kind, {}).items() if "redirect" in route}
+        targets = {name: root.joinpath("plugins", kind, *parts).with_suffix(".py") for name, parts in redirects.items()}
+        files |= {name: path for name, path in targets.items() if path.exists()}
         found.update(entry for name, path in files.items() for entry in _of_plugin(root, kind, name=name, path=path))
     for path in root.glob("roles/*/meta/argument_specs.yml"):
         role = path.parents[1].name

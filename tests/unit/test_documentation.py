@@ -91,7 +91,8 @@ def variables() -> frozenset[str]:
 
 @cache
 def modules() -> frozenset[str]:
-    return frozenset(path.stem for path in ROOT.glob("plugins/*/*.py"))
+    routes = yaml.safe_load((ROOT / "meta/runtime.yml").read_text(encoding="utf-8"))["plugin_routing"]
+    return frozenset([*(path.stem for path in ROOT.glob("plugins/*/*.py")), *(name for kind in routes.values() for name in kind)])
 
 
 @cache

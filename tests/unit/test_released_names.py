@@ -23,7 +23,7 @@ def test_each_name_of_today_is_in_the_list() -> None:
     ("file", "text", "gone"),
     [
         pytest.param("playbooks/backup.yml", None, "playbook backup", id="playbook"),
-        pytest.param("plugins/filter/batch_size.py", None, "filter batch_size", id="filter"),
+        pytest.param("plugins/filter/deprecated/former_batch_size.py", None, "filter batch_size", id="filter"),
         pytest.param("plugins/modules/local_backup.py", None, "modules local_aside", id="target of a redirect"),
         pytest.param("plugins/modules/components.py", "stop_timeout:", "modules components option components.stop_timeout", id="suboption"),
         pytest.param("plugins/modules/etcd_quorum.py", "hand_over]", "modules etcd_quorum option hand_over", id="alias"),

@@ -137,3 +137,17 @@ def test_each_name_is_warned_about(run):
         *(f"quorate.kubernetes.{name}" for name in ("local_aside", "still_running", *run.results["filters"])),
     ]
     assert [name for name in names if not any(name in text for text in warnings)] == []
+
+
+def test_current_filter_prints_no_warning():
+    """Ansible loads other filters together with the one that a task uses."""
+    done = subprocess.run(
+        [Path(sys.executable).with_name("ansible"), "localhost", "-m", "debug", "-a", "msg={{ {'a': 1} | quorate.kubernetes.to_toml }}"],
+        env={**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(COLLECTIONS)},
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        check=True,
+    )
+    assert "a = 1" in done.stdout
+    assert "DEPRECATION" not in done.stdout + done.stderr

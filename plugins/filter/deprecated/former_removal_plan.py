@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: removal_plan
+name: former_removal_plan
 short_description: Plan the removal of hosts from a cluster
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
@@ -78,7 +78,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated imp
 
 
 class FilterModule:
-    """The filter removal_plan."""
+    """meta/runtime.yml redirects the filter removal_plan here."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"removal_plan": _filters.removal_plan}
+        return {"former_removal_plan": _filters.removal_plan}

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: host_problems
+name: former_host_problems
 short_description: Return why a host cannot be part of a cluster
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
@@ -63,7 +63,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated imp
 
 
 class FilterModule:
-    """The filter host_problems."""
+    """meta/runtime.yml redirects the filter host_problems here."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"host_problems": _filters.host_problems}
+        return {"former_host_problems": _filters.host_problems}

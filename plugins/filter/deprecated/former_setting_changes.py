@@ -5,37 +5,37 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: upgrade_steps
-short_description: Return the order in which components are restarted
+name: former_setting_changes
+short_description: Return the settings that differ from those that a cluster was built with
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 deprecated:
   removed_in: 2.0.0
   why: A module makes this decision.
-  alternative: Use M(quorate.kubernetes.rollout).
+  alternative: Use M(quorate.kubernetes.preflight).
 description:
-  - Orders the restarts that M(quorate.kubernetes.components) has planned on all hosts.
-positional: _input, hostvars
+  - Compares settings that cannot change with those that a host has recorded.
+positional: _input, noted
 options:
   _input:
-    description: The fact C(cluster_topology).
+    description: The wanted settings.
     type: dict
     required: true
-  hostvars:
-    description: Variables of all hosts, with the registered results C(etcd_plan), C(masters_plan) and C(workers_plan).
-    type: dict
+  noted:
+    description: The recorded settings as JSON. Empty for a new host. Invalid JSON is ignored.
+    type: str
     required: true
 """
 
 EXAMPLES = r"""
-steps: "{{ cluster_topology | quorate.kubernetes.upgrade_steps(hostvars) }}"
+changes: "{{ {'cluster_domain': 'cluster.local'} | quorate.kubernetes.setting_changes(content) }}"
 """
 
 RETURN = r"""
 _value:
-  description: The steps in order, each with C(stage), C(batch), C(host), C(restarts), C(waits) and C(text).
+  description: One text for each change.
   type: list
-  elements: dict
+  elements: str
 """
 
 from collections.abc import Callable
@@ -45,7 +45,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated imp
 
 
 class FilterModule:
-    """The filter upgrade_steps."""
+    """meta/runtime.yml redirects the filter setting_changes here."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"upgrade_steps": _filters.upgrade_steps}
+        return {"former_setting_changes": _filters.setting_changes}

@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: setting_changes
-short_description: Return the settings that differ from those that a cluster was built with
+name: former_upgrade_findings
+short_description: Check the wanted versions against the running ones
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 deprecated:
@@ -14,28 +14,31 @@ deprecated:
   why: A module makes this decision.
   alternative: Use M(quorate.kubernetes.preflight).
 description:
-  - Compares settings that cannot change with those that a host has recorded.
-positional: _input, noted
+  - Applies the version skew policy of Kubernetes and the upgrade rules of etcd.
+positional: _input, hostvars
 options:
   _input:
-    description: The wanted settings.
+    description: The fact C(cluster_topology).
     type: dict
     required: true
-  noted:
-    description: The recorded settings as JSON. Empty for a new host. Invalid JSON is ignored.
-    type: str
+  hostvars:
+    description: Variables of all hosts, with the registered results C(upgrade_cluster) and C(etcd_cluster).
+    type: dict
     required: true
+  minor:
+    description: Whether the minor version may change.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
-changes: "{{ {'cluster_domain': 'cluster.local'} | quorate.kubernetes.setting_changes(content) }}"
+findings: "{{ cluster_topology | quorate.kubernetes.upgrade_findings(hostvars, minor=true) }}"
 """
 
 RETURN = r"""
 _value:
-  description: One text for each change.
-  type: list
-  elements: str
+  description: C(refusals) are the errors, and C(notes) the warnings.
+  type: dict
 """
 
 from collections.abc import Callable
@@ -45,7 +48,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated imp
 
 
 class FilterModule:
-    """The filter setting_changes."""
+    """meta/runtime.yml redirects the filter upgrade_findings here."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"setting_changes": _filters.setting_changes}
+        return {"former_upgrade_findings": _filters.upgrade_findings}

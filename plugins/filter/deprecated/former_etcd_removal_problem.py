@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: etcd_removal_problem
+name: former_etcd_removal_problem
 short_description: Return why members of etcd cannot be removed
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
@@ -46,7 +46,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated imp
 
 
 class FilterModule:
-    """The filter etcd_removal_problem."""
+    """meta/runtime.yml redirects the filter etcd_removal_problem here."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"etcd_removal_problem": _filters.etcd_removal_problem}
+        return {"former_etcd_removal_problem": _filters.etcd_removal_problem}

@@ -5,16 +5,16 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: etcd_replacements
-short_description: Choose spares for dead members of etcd
+name: former_etcd_founding
+short_description: Decide which etcd hosts bootstrap a cluster, keep their data, or join
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 deprecated:
   removed_in: 2.0.0
   why: A module makes this decision.
-  alternative: Use M(quorate.kubernetes.etcd_spares).
+  alternative: Use M(quorate.kubernetes.etcd_bootstrap).
 description:
-  - Chooses a reachable spare without data of etcd for each dead member, in the same zone if possible.
+  - Decides from the fact C(host_observation) of all hosts.
 positional: _input, hostvars
 options:
   _input:
@@ -25,24 +25,27 @@ options:
     description: Variables of all hosts.
     type: dict
     required: true
-  dead:
-    description: Names of the members to replace.
-    type: list
-    elements: str
-    required: true
   data:
     description: Path that the hosts were probed for. A host with files there has data of etcd.
     type: path
     required: true
+  cluster:
+    description: The initial cluster of a bootstrap.
+    type: str
+    required: true
+  token:
+    description: The initial cluster token of a new bootstrap.
+    type: str
+    required: true
 """
 
 EXAMPLES = r"""
-chosen: "{{ cluster_topology | quorate.kubernetes.etcd_replacements(hostvars, dead=['e2'], data='/var/lib/etcd/member') }}"
+decision: "{{ cluster_topology | quorate.kubernetes.etcd_founding(hostvars, data='/var/lib/etcd/member', cluster=members, token='one') }}"
 """
 
 RETURN = r"""
 _value:
-  description: C(pairs) has the spare of each member. If it is empty, C(problem) says why.
+  description: For each observed host C(action), C(reason), C(aside), C(token) and C(returns). The action is V(found), V(keep), V(join) or V(refuse).
   type: dict
 """
 
@@ -53,7 +56,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated imp
 
 
 class FilterModule:
-    """The filter etcd_replacements."""
+    """meta/runtime.yml redirects the filter etcd_founding here."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"etcd_replacements": _filters.etcd_replacements}
+        return {"former_etcd_founding": _filters.etcd_founding}

@@ -5,16 +5,16 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: upgrade_findings
-short_description: Check the wanted versions against the running ones
+name: former_upgrade_steps
+short_description: Return the order in which components are restarted
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 deprecated:
   removed_in: 2.0.0
   why: A module makes this decision.
-  alternative: Use M(quorate.kubernetes.preflight).
+  alternative: Use M(quorate.kubernetes.rollout).
 description:
-  - Applies the version skew policy of Kubernetes and the upgrade rules of etcd.
+  - Orders the restarts that M(quorate.kubernetes.components) has planned on all hosts.
 positional: _input, hostvars
 options:
   _input:
@@ -22,23 +22,20 @@ options:
     type: dict
     required: true
   hostvars:
-    description: Variables of all hosts, with the registered results C(upgrade_cluster) and C(etcd_cluster).
+    description: Variables of all hosts, with the registered results C(etcd_plan), C(masters_plan) and C(workers_plan).
     type: dict
     required: true
-  minor:
-    description: Whether the minor version may change.
-    type: bool
-    default: false
 """
 
 EXAMPLES = r"""
-findings: "{{ cluster_topology | quorate.kubernetes.upgrade_findings(hostvars, minor=true) }}"
+steps: "{{ cluster_topology | quorate.kubernetes.upgrade_steps(hostvars) }}"
 """
 
 RETURN = r"""
 _value:
-  description: C(refusals) are the errors, and C(notes) the warnings.
-  type: dict
+  description: The steps in order, each with C(stage), C(batch), C(host), C(restarts), C(waits) and C(text).
+  type: list
+  elements: dict
 """
 
 from collections.abc import Callable
@@ -48,7 +45,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated imp
 
 
 class FilterModule:
-    """The filter upgrade_findings."""
+    """meta/runtime.yml redirects the filter upgrade_steps here."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"upgrade_findings": _filters.upgrade_findings}
+        return {"former_upgrade_steps": _filters.upgrade_steps}

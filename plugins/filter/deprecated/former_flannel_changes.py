@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: flannel_changes
+name: former_flannel_changes
 short_description: Return the changes of the flannel network that running pods do not allow
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
@@ -45,7 +45,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated imp
 
 
 class FilterModule:
-    """The filter flannel_changes."""
+    """meta/runtime.yml redirects the filter flannel_changes here."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"flannel_changes": _filters.flannel_changes}
+        return {"former_flannel_changes": _filters.flannel_changes}

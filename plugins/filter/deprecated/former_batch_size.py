@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: batch_size
+name: former_batch_size
 short_description: Return how many workers are changed at a time
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
@@ -45,7 +45,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated imp
 
 
 class FilterModule:
-    """The filter batch_size."""
+    """meta/runtime.yml redirects the filter batch_size here."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"batch_size": _filters.batch_size}
+        return {"former_batch_size": _filters.batch_size}
