@@ -17,11 +17,11 @@ from pathlib import Path
 from . import golang, platform, setup
 from .archive import Image, docker_archive
 from .paths import Cache
-from .process import LabError, as_root, locked, print_status, run, run_long
+from .process import as_root, locked, print_status, run, run_long
 from .programs import COREDNS, GO_PACKAGES, IMAGE_NAMES, Recipe, coredns_main, files, go_mod, lock, recipe, staging_modules
-from .versions import IMAGES_FROM_KUBERNETES
 
 LOCKS = Path(__file__).parent / "go"
+PAUSE = Path(__file__).parent / "pause.c"
 # The compiler of another architecture, and its packages.
 COMPILERS = {
     "amd64": ("x86_64-linux-gnu-gcc", ("gcc-x86-64-linux-gnu", "libc6-dev-amd64-cross")),
@@ -89,10 +89,8 @@ class Builder:
             folder = Path(name)
             if download:
                 programs = download(folder)
-            elif package == "runc":
-                programs = [_copy_runc(folder, version=version, architecture=architecture)]
             elif package == "pause":
-                programs = [self._build_pause(folder, version=version, architecture=architecture)]
+                programs = [self._build_pause(folder, architecture=architecture)]
             else:
                 programs = self._build_with_go(recipe(package, version), folder, architecture=architecture)
             if package in IMAGE_NAMES:
@@ -111,17 +109,20 @@ class Builder:
         else:
             self._resolve(recipe(package, version), folder)
         out = folder / "bin"
-        cgo = build.static_cgo and architecture == "amd64"
+        cgo = architecture in build.cgo
         linker = build.linker + (" -linkmode external -extldflags -static" if cgo else "")
         command = [golang.toolchain(self.cache), "build", "-mod=readonly", "-buildvcs=false", "-trimpath", "-ldflags", linker]
         # The linker drops debug information anyway. Without it, the compiler has a quarter less work.
         command += ["-gcflags", "all=-dwarf=false"]
-        command += ["-tags", "netgo,osusergo"] if cgo else []
+        command += ["-tags", ",".join([*build.tags, "netgo", "osusergo"] if cgo else build.tags)]
+        env = dict(golang.environment(architecture=architecture, cgo=cgo))
+        if cgo:
+            env |= {"CC": self._compiler(architecture), **self._libraries(build.libraries, folder, architecture=architecture)}
         run_long(
             [*command, "-o", f"{out}/", *build.tools.values()],
             label=f"{build.package} {build.version}",
             log=self.cache.build / f"{build.package}-{build.version}-{architecture}.log",
-            env=golang.environment(architecture=architecture, cgo=cgo),
+            env=env,
             cwd=folder,
         )
         return [_rename(out, package=tool, name=name) for name, tool in build.tools.items()]
@@ -146,17 +147,33 @@ class Builder:
             [go, "mod", "tidy"], label=label, log=self.cache.build / f"{build.package}-{build.version}-modules.log", env=env, cwd=folder
         )
 
-    def _build_pause(self, folder: Path, *, version: str, architecture: str) -> Path:
-        """Compile Kubernetes' own pause.c with the flags of its Makefile."""
-        source = Path(golang.download(self.cache, "k8s.io/kubernetes", IMAGES_FROM_KUBERNETES)["Dir"]) / "build/pause/linux/pause.c"
-        compiler = "gcc"
-        if architecture != platform.architecture():
-            compiler, packages = COMPILERS[architecture]
-            setup.install_missing(packages, cache=self.cache)
+    def _build_pause(self, folder: Path, *, architecture: str) -> Path:
         program = folder / "pause"
-        flags = ["-Os", "-Wall", "-Werror", "-static", f"-DVERSION=v{version}", "-s"]
-        run([compiler, *flags, "-o", str(program), str(source)], timeout=120)
+        run([self._compiler(architecture), "-Os", "-Wall", "-Werror", "-static", "-s", "-o", str(program), str(PAUSE)], timeout=120)
         return program
+
+    def _compiler(self, architecture: str) -> str:
+        """The C compiler for an architecture. Install it if it is missing."""
+        if architecture == platform.architecture():
+            return "gcc"
+        compiler, packages = COMPILERS[architecture]
+        setup.install_missing(packages, cache=self.cache)
+        return compiler
+
+    def _libraries(self, packages: Sequence[str], folder: Path, *, architecture: str) -> dict[str, str]:
+        """Provide C libraries. Returns the environment variables with which pkg-config finds them."""
+        if not packages:
+            return {}
+        if architecture == platform.architecture():
+            setup.install_missing(("pkgconf", *packages), cache=self.cache)
+            return {}
+        setup.install_missing(("pkgconf",), cache=self.cache)
+        # They are only unpacked, so that the machine needs no packages of another architecture.
+        root = folder / "root"
+        options = ["--variant=extract", f"--architectures={architecture}", f"--include={','.join(packages)}"]
+        run(as_root(["mmdebstrap", *options, "bookworm", str(root)]), timeout=900)
+        run(as_root(["chown", "--recursive", str(os.getuid()), str(root)]))
+        return {"PKG_CONFIG_SYSROOT_DIR": str(root), "PKG_CONFIG_LIBDIR": ":".join(map(str, root.glob("usr/lib/*/pkgconfig")))}
 
 
 def _rename(folder: Path, *, package: str, name: str) -> Path:
@@ -179,27 +196,3 @@ def _create_image(package: str, *, version: str, architecture: str, program: Pat
     archive = program.with_name(f"{package}.tar")
     archive.write_bytes(docker_archive(image, program.read_bytes()))
     return archive
-
-
-def _copy_runc(folder: Path, *, version: str, architecture: str) -> Path:
-    """Copy runc from Debian. Building it needs a compiler and libseccomp for each architecture."""
-    program = folder / "runc"
-    if architecture == platform.architecture():
-        installed = shutil.which("runc", path=f"{os.environ.get('PATH', '')}:/usr/sbin")
-        if installed is None:
-            raise LabError("cannot copy Debian's runc: it is not installed; run 'python3 -m lab setup' first")
-        shutil.copy(installed, program)
-        _check_runc(run([str(program), "--version"]).stdout, version=version)
-        return program
-    root = folder / "root"
-    command = ["mmdebstrap", "--variant=extract", f"--architectures={architecture}", "--include=runc", "bookworm", str(root)]
-    run(as_root(command), timeout=900)
-    shutil.copy(root / "usr/sbin/runc", program)
-    run(as_root(["rm", "-rf", str(root)]))
-    return program
-
-
-def _check_runc(reported: str, *, version: str) -> None:
-    found = re.search(r"version (\d+\.\d+\.\d+)", reported)
-    if found is None or found[1] != version:
-        raise LabError(f"Debian's runc reports {reported.splitlines()[0]!r}, which is not {version}; select its version with --runc")

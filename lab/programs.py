@@ -27,8 +27,11 @@ class Recipe:
     version: str
     tools: Mapping[str, str]  # file -> Go package
     modules: Mapping[str, str]  # Go module -> its version
+    replaced: Mapping[str, str] = field(default_factory=dict)  # dependency -> the version to use, whichever is required
     variables: Mapping[str, str] = field(default_factory=dict)  # Go variable -> value; what --version prints
-    static_cgo: bool = False  # whether the program has parts in C on amd64
+    cgo: tuple[str, ...] = ()  # architectures on which the program has parts in C
+    libraries: tuple[str, ...] = ()  # Debian packages with the static C libraries that it links
+    tags: tuple[str, ...] = ()  # build tags
 
     @property
     def linker(self) -> str:
@@ -102,15 +105,30 @@ def _flannel_cni(version: str) -> Recipe:
 
 
 def _flannel(version: str) -> Recipe:
-    module = "github.com/flannel-io/flannel"
+    module, tencent = "github.com/flannel-io/flannel", "github.com/tencentcloud/tencentcloud-sdk-go/tencentcloud"
     return Recipe(
         package="flannel",
         version=version,
         tools={"flanneld": module},
-        # flannel 0.28 requires a version of the second module that the module proxies do not have.
-        modules={module: f"v{version}", "github.com/tencentcloud/tencentcloud-sdk-go/tencentcloud/common": "v1.3.103"},
+        modules={module: f"v{version}"},
+        # Module proxies lack the versions that flannel requires. Only its backend for Tencent's cloud uses them.
+        replaced={f"{tencent}/common": "v1.3.103", f"{tencent}/vpc": "v1.3.75"},
         variables={f"{module}/pkg/version.Version": f"v{version}"},
-        static_cgo=True,
+        cgo=("amd64",),
+    )
+
+
+def _runc(version: str) -> Recipe:
+    # The official program also links libpathrs, which Debian 12 lacks. Without this tag, runc resolves paths in Go.
+    module = "github.com/opencontainers/runc"
+    return Recipe(
+        package="runc",
+        version=version,
+        tools={"runc": module},
+        modules={module: f"v{version}"},
+        cgo=("amd64", "arm64"),
+        libraries=("libseccomp-dev",),
+        tags=("seccomp", "urfave_cli_no_docs"),
     )
 
 
@@ -176,6 +194,7 @@ _RECIPES = {
     "kubernetes": _kubernetes,
     "etcd": _etcd,
     "containerd": _containerd,
+    "runc": _runc,
     "cni_plugins": _cni_plugins,
     "flannel": _flannel,
     "flannel_cni": _flannel_cni,
@@ -184,7 +203,7 @@ _RECIPES = {
     "otelcol_contrib": _otelcol_contrib,
     "agnhost": _agnhost,
 }
-GO_PACKAGES = tuple(name for name in PACKAGES if name not in ("pause", "runc"))
+GO_PACKAGES = tuple(name for name in PACKAGES if name != "pause")
 
 
 def recipe(package: str, version: str) -> Recipe:
@@ -209,6 +228,7 @@ def go_mod(build: Recipe, *, staging: tuple[str, ...] = ()) -> str:
     lines = [f"module {OWN_MODULE}/{build.package}", "", f"go {GO}", ""]
     lines += [f"tool {tool}" for tool in sorted(tools)]
     lines += [f"require {module} {version}" for module, version in sorted(build.modules.items())]
+    lines += [f"replace {module} => {module} {version}" for module, version in sorted(build.replaced.items())]
     lines += [f"replace {module} => {module} v0.{build.version.split('.', 1)[1]}" for module in sorted(staging)]
     return "\n".join(lines) + "\n"
 
@@ -230,7 +250,7 @@ def files(package: str, version: str) -> tuple[str, ...]:
     """Names of the files that a package consists of."""
     if package in IMAGE_NAMES:
         return (f"{package}.tar",)
-    return ("runc",) if package == "runc" else tuple(recipe(package, version).tools)
+    return tuple(recipe(package, version).tools)
 
 
 def is_newer_go(reported: str) -> bool:

@@ -28,7 +28,6 @@ class Source:
     Attributes:
         folder: folder of the program in the module.
         variables: Go variables to set, such as the version that the program reports.
-        static_cgo: whether the program has parts in C.
     """
 
     module: str
@@ -36,22 +35,18 @@ class Source:
     folder: str
     tags: str = ""
     variables: Mapping[str, str] | None = None
-    static_cgo: bool = False
 
 
 # The last versions that the module proxies have with all their dependencies.
 VERSIONS: Mapping[str, str] = {"crio": "1.36.3", "cri_dockerd": "0.4.6", "docker": "2.0.0-beta.24"}
 CRIO = "github.com/cri-o/cri-o"
 MOBY = "github.com/moby/moby/v2"
-RUNC = Source("github.com/opencontainers/runc", "1.3.4", ".", tags="seccomp,netgo,osusergo", static_cgo=True)
 
 # The program of each file.
 SOURCES: Mapping[str, Mapping[str, Source]] = {
     "crio": {
         "crio": Source(CRIO, VERSIONS["crio"], "cmd/crio", tags="containers_image_openpgp,exclude_graphdriver_btrfs"),
         "crictl": Source("sigs.k8s.io/cri-tools", "1.36.0", "cmd/crictl"),
-        # crun is written in C, and Debian's is too old for CRI-O. runc has the same options.
-        "crun": RUNC,
     },
     "cri_dockerd": {"cri-dockerd": Source("github.com/Mirantis/cri-dockerd", VERSIONS["cri_dockerd"], ".")},
     "docker": {
@@ -63,12 +58,24 @@ SOURCES: Mapping[str, Mapping[str, Source]] = {
             variables={f"{MOBY}/dockerversion.Version": VERSIONS["docker"]},
         ),
         "docker": Source("github.com/docker/cli", "29.9.0+incompatible", "cmd/docker"),
-        "runc": RUNC,
     },
 }
 
-# Programs that other packages of the lab have, too.
-COPIED: Mapping[str, Mapping[str, str]] = {"docker": {"containerd": "containerd", "containerd-shim-runc-v2": "containerd"}}
+# Files that are programs of other packages of the lab: file -> package and its file.
+COPIED: Mapping[str, Mapping[str, tuple[str, str]]] = {
+    # crun is written in C, and Debian's is too old for CRI-O. runc has the same options.
+    "crio": {"crun": ("runc", "runc")},
+    "docker": {
+        "containerd": ("containerd", "containerd"),
+        "containerd-shim-runc-v2": ("containerd", "containerd-shim-runc-v2"),
+        "runc": ("runc", "runc"),
+    },
+}
+
+# Files that are written in C upstream. Debian's conmon comes with podman. Debian has no pinns.
+OF_THIS_MACHINE: Mapping[str, Mapping[str, Path]] = {
+    "crio": {"conmon": Path("/usr/bin/conmon"), "pinns": Path(__file__).parent / "pinns.sh"},
+}
 
 
 def builds(cache: Cache, missing: Iterable[Item]) -> dict[Item, Download]:
@@ -82,14 +89,13 @@ def _build(cache: Cache, item: Item, folder: Path) -> list[Path]:
     out.mkdir()
     for name, source in SOURCES[package].items():
         _build_with_go(source, out / name, folder / f"{name}-sources", cache=cache, architecture=architecture)
-    for name, owner in COPIED.get(package, {}).items():
-        program = cache.artifact(package=owner, version=DEFAULT[owner], architecture=architecture) / name
+    for name, (owner, file) in COPIED.get(package, {}).items():
+        program = cache.artifact(package=owner, version=DEFAULT[owner], architecture=architecture) / file
         if not program.exists():
             raise LabError(f"{program} does not exist; run 'python3 -m lab binaries' first")
-        shutil.copy(program, out)
-    if package == "crio":
-        _build_pinns(cache, out / "pinns")
-        shutil.copy("/usr/bin/conmon", out)  # podman needs it, too
+        shutil.copy(program, out / name)
+    for name, program in OF_THIS_MACHINE.get(package, {}).items():
+        shutil.copy(program, out / name)
     return list(out.iterdir())
 
 
@@ -102,18 +108,11 @@ def _build_with_go(source: Source, program: Path, sources: Path, *, cache: Cache
         for kind in ("mod", "sum"):
             (sources / f"vendor.{kind}").rename(sources / f"go.{kind}")
     linker = ["-s", "-w", *(f"-X {variable}={value}" for variable, value in (source.variables or {}).items())]
-    linker += ["-linkmode external", "-extldflags -static"] if source.static_cgo else []
     command = [golang.toolchain(cache), "build", "-mod=readonly", "-buildvcs=false", "-gcflags", "all=-dwarf=false"]
     run_long(
         [*command, "-tags", source.tags, "-ldflags", " ".join(linker), "-o", str(program), f"./{source.folder}"],
         label=f"{program.name} {source.version}",
         log=cache.build / f"{program.name}-{source.version}-{architecture}.log",
-        env=golang.environment(architecture=architecture, cgo=source.static_cgo),
+        env=golang.environment(architecture=architecture, cgo=False),
         cwd=sources,
     )
-
-
-def _build_pinns(cache: Cache, program: Path) -> None:
-    """Build the program that pins namespaces for CRI-O. It is written in C."""
-    sources = Path(golang.download(cache, CRIO, VERSIONS["crio"])["Dir"]) / "pinns/src"
-    run(["gcc", "-std=c99", "-Os", "-static", "-s", "-o", str(program), *map(str, sources.glob("*.c"))], timeout=120)

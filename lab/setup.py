@@ -15,13 +15,12 @@ from .process import LabError, as_root, print_status, run, run_long
 PACKAGES = (
     "podman", "runc", "netavark", "aardvark-dns", "iptables", "iproute2",  # containers
     "mmdebstrap", "openssh-client",  # their image, and access to them
-    "gcc", "libc6-dev",  # flannel and pause have parts in C
+    "gcc", "libc6-dev", "libseccomp-dev", "pkgconf",  # runc, flannel and pause have parts in C
     "python3-venv", "ca-certificates",
 )  # fmt: skip
 TEST_PACKAGES = (
     "prometheus",  # alerts and metrics
     "docker-registry", "skopeo",  # images from a registry
-    "libseccomp-dev",  # the runc of CRI-O and Docker
 )  # fmt: skip
 
 # Needed to install Debian for another architecture.

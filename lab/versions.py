@@ -12,8 +12,8 @@ from plugins.module_utils import _component_table
 
 from .process import LabError
 
-# runc comes from Debian, and later versions of flannel_cni cannot be built as a Go module. lab/group_vars/all.yml has the same versions.
-OVERRIDES: Mapping[str, str] = {"runc": "1.1.5", "flannel_cni": "0.9.1"}
+# Later versions of flannel_cni cannot be built as a Go module. lab/group_vars/all.yml has the same version.
+OVERRIDES: Mapping[str, str] = {"flannel_cni": "0.9.1"}
 
 # Hosts of the lab run containerd.
 OTHER_RUNTIMES = ("cri_dockerd", "crio", "docker")
@@ -40,7 +40,7 @@ PACKAGES = (*DEFAULT, *PER_MINOR_VERSION)
 # The lab has to build them, but its cluster does not need them. Official releases of metrics-server have no program.
 ONLY_FOR_TESTS = ("agnhost", "metrics_server", "otelcol_contrib")
 
-# The release of Kubernetes whose sources pause and agnhost are built from.
+# The release of Kubernetes whose sources agnhost is built from.
 IMAGES_FROM_KUBERNETES = "1.37.1"
 
 

@@ -161,9 +161,10 @@ PACKAGES = (
         components=(Component(name="containerd", kinds=("containerd",), role="container_runtime"),),
         files={"containerd-shim-runc-v2": {"kinds": ["containerd"]}, "ctr": {"kinds": ["containerd"], "link": True}},
     ),
+    # The version that containerd tests with, in script/setup/runc-version of its sources.
     Package(
         name="runc",
-        version="1.3.4",
+        version="1.5.2",
         source={
             "url": "https://github.com/opencontainers/runc/releases/download/v{version}/runc.{architecture}",
             "checksum": "https://github.com/opencontainers/runc/releases/download/v{version}/runc.sha256sum",
@@ -214,10 +215,11 @@ PACKAGES = (
         },
         files={name: {"kinds": ["node"]} for name in ("bridge", "firewall", "host-local", "loopback", "portmap")},
     ),
-    # Upstream publishes no checksums for the next two packages.
+    # Upstream publishes no checksums for these files of the next two packages.
+    # With etcd as its store, flannel before 0.28.9 misses new nodes after a compaction.
     Package(
         name="flannel",
-        version="0.28.4",
+        version="0.28.10",
         source={
             "url": "https://github.com/flannel-io/flannel/releases/download/v{version}/flannel-v{version}-linux-{architecture}.tar.gz",
             "member": "flanneld",

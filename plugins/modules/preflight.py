@@ -51,5 +51,5 @@ notes:
   returned: success
   type: list
   elements: str
-  sample: ["Kubernetes 1.37.0 is older than 1.37.1, with which this collection was tested."]
+  sample: ["Kubernetes 1.37.0 is older than 1.37.1, the default patch version of this collection."]
 """

@@ -24,7 +24,7 @@ OLDER = versions.ETCD["1.36"]
 def test_etcd_changes_its_version_without_lost_writes(
     target: str, inventory: Path, api: Api, group_hosts: Callable[[str], list[str]], etcdctl: Callable[..., str]
 ) -> None:
-    packages = {"runc": "1.1.5", "flannel_cni": "0.9.1", "etcd": target}
+    packages = {"flannel_cni": "0.9.1", "etcd": target}
     extra = json.dumps({"cluster_version": versions.DEFAULT["kubernetes"], "cluster_versions": packages})
     probe = Probe(api=api, name="etcd-version")
     with probe:

@@ -234,7 +234,7 @@ def warnings(
     target, etcd_target = _version.parse(kubernetes), _version.parse(etcd)
     newest = _version.release(target).kubernetes
     if target < _version.parse(newest):
-        found.append(f"Kubernetes {target} is older than {newest}, with which this collection was tested.")
+        found.append(f"Kubernetes {target} is older than {newest}, the default patch version of this collection.")
     members = {_version.parse(versions["etcd"]) for versions in running.values() if "etcd" in versions}
     found += sorted(filter(None, (_version.etcd_upgrade_advice(current=member, target=etcd_target) for member in members)))
     for entry in cluster.get("deprecated") or []:

@@ -305,7 +305,7 @@ def test_wrong_checksum_stops_the_run_for_all_hosts(site: Site, upstream: Upstre
     path = next(path for path in upstream.files if path.endswith("runc.arm64"))
     upstream.files[path] = b"tampered"
     output = site.run(code=2, artifacts_accept_unpinned=["flannel", "flannel_cni"])
-    assert f"the list of official files in this collection expects SHA-256 {upstream.digests['runc/1.3.4/arm64/runc.arm64']}" in output
+    assert f"the list of official files in this collection expects SHA-256 {upstream.digests['runc/1.5.2/arm64/runc.arm64']}" in output
     assert site.installed("etcd1") == set()
     assert not site.lock.exists() or "runc" not in site.lock.read_text()
 
@@ -316,15 +316,15 @@ def test_files_without_a_known_checksum(site: Site, upstream: Upstream) -> None:
     site.host("worker1", "worker", "node", "containerd")
     for arguments in (["--check"], []):
         output = site.run(*arguments, code=2)
-        assert "are not known: flannel/0.28.4/amd64/flanneld, flannel_cni/1.9.1-flannel1/amd64/flannel. " in output
+        assert "are not known: flannel/0.28.10/amd64/flanneld, flannel_cni/1.9.1-flannel1/amd64/flannel. " in output
         assert "artifacts_accept_unpinned: [flannel, flannel_cni]" in output
         assert not [entry for entry in upstream.requests if "flannel" in entry]
         assert site.installed("etcd1") == set()
 
     site.run(artifacts_accept_unpinned=["flannel", "flannel_cni"])
-    assert "flannel/0.28.4/flanneld" in site.installed("worker1")
+    assert "flannel/0.28.10/flanneld" in site.installed("worker1")
     shutil.rmtree(site.folder / "cache")
-    (site.folder / "worker1/flannel/0.28.4/flanneld").unlink()
+    (site.folder / "worker1/flannel/0.28.10/flanneld").unlink()
     assert counts(site.run(), "worker1")["changed"] == 1, "the file was not installed again"
 
 
@@ -357,9 +357,9 @@ def test_images_from_a_directory(site: Site) -> None:
     assert image.stat().st_mode & 0o7777 == 0o644
     assert counts(site.run(**settings), "worker1")["changed"] == 0
 
-    (folder / "runc/1.3.4/amd64/runc").write_bytes(b"another build of the same version")
+    (folder / "runc/1.5.2/amd64/runc").write_bytes(b"another build of the same version")
     for arguments in (["--check"], []):
-        assert "runc/1.3.4/amd64/runc:" in site.run(*arguments, code=2, **settings)
+        assert "runc/1.5.2/amd64/runc:" in site.run(*arguments, code=2, **settings)
 
 
 def test_module_without_the_role(site: Site) -> None:

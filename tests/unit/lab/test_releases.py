@@ -183,8 +183,7 @@ def test_most_programs_of_the_tests_are_downloaded(architecture: str, monkeypatc
     monkeypatch.setattr(releases, "_unreachable_servers", lambda _artifacts: set())
     wanted: list[Item] = [(*item, architecture) for item in packages_to_build({"kubernetes": ["1.37.1", "1.36.4"]})]
     assert {(package, version) for package, version, _architecture in set(wanted) - releases.downloads(wanted).keys()} == {
-        ("runc", "1.1.5"),  # from Debian
-        ("flannel", "0.28.4"),
+        ("flannel", "0.28.10"),
         ("flannel_cni", "0.9.1"),
         ("pause", "3.10"),
         ("metrics_server", "0.9.0"),

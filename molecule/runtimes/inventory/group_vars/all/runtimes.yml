@@ -2,7 +2,6 @@
 # The versions that the lab builds. CRI-O has to match the minor version of Kubernetes.
 cluster_version: 1.36.4
 cluster_versions:
-  runc: 1.1.5
   flannel_cni: 0.9.1
   crio: 1.36.3
   cri_dockerd: 0.4.6

@@ -265,7 +265,7 @@ def test_warnings(cluster: dict[str, Any], words: list[str]) -> None:
 
 def test_warning_if_a_newer_patch_release_is_known() -> None:
     result = _upgrade.warnings({}, kubernetes="1.37.0", etcd="3.7.3", cluster={}, hosts=set())
-    assert result == ["Kubernetes 1.37.0 is older than 1.37.1, with which this collection was tested."]
+    assert result == ["Kubernetes 1.37.0 is older than 1.37.1, the default patch version of this collection."]
 
 
 @pytest.mark.parametrize(
