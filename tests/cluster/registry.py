@@ -1,4 +1,4 @@
-"""A registry on the control node, with TLS and a login."""
+"""A registry on the control node, with TLS and usually a login."""
 
 from __future__ import annotations
 
@@ -24,9 +24,8 @@ storage:
 http:
   addr: {HOST}
   tls: {{certificate: registry.crt, key: registry.pem}}
-auth:
-  htpasswd: {{realm: test, path: users}}
 """
+LOGIN = "auth: {htpasswd: {realm: test, path: users}}\n"
 
 
 @dataclass(frozen=True)
@@ -35,11 +34,21 @@ class Registry:
 
     folder: Path
 
-    def push(self, archive: Path, name: str) -> None:
-        """Add an image from an archive."""
+    def push(self, archive: Path, name: str) -> str:
+        """Add an image from an archive. Returns its digest."""
+        digest = self.folder / "digest"
         login = [f"--dest-cert-dir={self.folder}", f"--dest-creds={USER}:{TEST_SECRET}"]
-        command = ["skopeo", "copy", "--retry-times=5", *login, f"docker-archive:{archive}", f"docker://{HOST}/{name}"]
+        command = [
+            "skopeo",
+            "copy",
+            "--retry-times=5",
+            f"--digestfile={digest}",
+            *login,
+            f"docker-archive:{archive}",
+            f"docker://{HOST}/{name}",
+        ]
         subprocess.run(command, check=True, capture_output=True)
+        return digest.read_text(encoding="ascii").strip()
 
     def requests(self) -> str:
         """The log with all requests."""
@@ -61,12 +70,12 @@ def create_certificate(folder: Path) -> None:
 
 
 @contextlib.contextmanager
-def run_registry(folder: Path) -> Iterator[Registry]:
+def run_registry(folder: Path, *, login: bool = True) -> Iterator[Registry]:
     """Run a registry that stores everything in a folder. It keeps the certificate and the images of an earlier start."""
     if not (folder / "registry.crt").exists():
         create_certificate(folder)
     (folder / "users").write_text(f"{USER}:{PASSWORD_HASH}\n", encoding="ascii")
-    (folder / "config.yml").write_text(CONFIG, encoding="ascii")
+    (folder / "config.yml").write_text(CONFIG + (LOGIN if login else ""), encoding="ascii")
     command = ["docker-registry", "serve", "config.yml"]
     with (folder / "log").open("w") as log, subprocess.Popen(command, cwd=folder, stdout=log, stderr=log) as process:
         try:

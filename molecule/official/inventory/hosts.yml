@@ -1,0 +1,8 @@
+---
+# The tests choose artifacts_source official, because its addresses lead to the lab only while their servers run.
+masters:
+  hosts:
+    m1: {ansible_host: 192.168.77.11}
+workers:
+  hosts:
+    w1: {ansible_host: 192.168.77.21}

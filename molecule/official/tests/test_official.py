@@ -1,0 +1,175 @@
+"""A cluster with the default source and the default versions: programs from upstream's addresses, and images from registry.k8s.io.
+
+The lab's builds do not have the official digests. So the tests replace these digests, and nothing else of the collection.
+"""
+
+from __future__ import annotations
+
+import json
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import pytest
+from testinfra.host import Host
+
+from lab import platform, versions
+from tests import web_server
+from tests.cluster import registry
+from tests.cluster.hosts import run_command
+from tests.cluster.lab_command import ROOT
+from tests.cluster.playbook import Run, assert_ok, assert_unchanged, run_playbook
+from tests.cluster.ssh import pipe_file
+from tests.cluster.upstream import IMAGES, Upstream, sha256
+from tests.cluster.wait import wait_until_empty
+from tests.cluster.workload import Workload, image_name
+
+ARCHITECTURE = platform.architecture()
+FLANNEL_CNI = f"flannel-{ARCHITECTURE}"
+# The lab has an older CNI plugin of flannel, which is published under the default version here.
+DEFAULTS = versions.NEWEST
+
+
+@dataclass(frozen=True)
+class Site:
+    """Runs the playbook site with the servers of the lab in place of upstream."""
+
+    upstream: Upstream
+    inventory: Path
+    folder: Path
+    variables: Mapping[str, Any]
+
+    def run(self, *arguments: str, **changes: Any) -> Run:
+        file = self.folder / "variables.json"
+        file.write_text(json.dumps({**self.variables, **changes}), encoding="utf-8")
+        with pytest.MonkeyPatch.context() as environment:
+            for name in ("https_proxy", "HTTPS_PROXY"):
+                environment.setenv(name, self.upstream.url)
+            for name in ("no_proxy", "NO_PROXY"):
+                environment.delenv(name, raising=False)
+            environment.setenv("SSL_CERT_FILE", str(self.upstream.certificate))
+            return run_playbook("site", f"--extra-vars=@{file}", *arguments, inventory=self.inventory)
+
+
+@pytest.fixture(scope="module")
+def upstream(tmp_path_factory: pytest.TempPathFactory, find_program: Callable[..., Path]) -> Iterator[Upstream]:
+    server = Upstream(tmp_path_factory.mktemp("upstream"))
+    server.publish(lambda package, name: find_program(package, name).read_bytes(), versions=DEFAULTS, architecture=ARCHITECTURE)
+    yield server
+    server.stop()
+
+
+@pytest.fixture(scope="module")
+def site(
+    upstream: Upstream,
+    tmp_path_factory: pytest.TempPathFactory,
+    inventory: Path,
+    addresses: Mapping[str, str],
+    find_program: Callable[..., Path],
+) -> Iterator[Site]:
+    folder = tmp_path_factory.mktemp("official")
+    # Only the files that the collection has a digest of get one here.
+    shipped = (ROOT / "roles/artifacts/files/digests.txt").read_text(encoding="utf-8").split()
+    (folder / "digests.txt").write_text("".join(f"{digest}  {name}\n" for name, digest in upstream.digests.items() if name in shipped))
+    with registry.run_registry(folder, login=False) as images:
+        archives = {name: find_program(name, f"{name}.tar") for name in ("pause", "coredns")}
+        digests = {name: images.push(archive, image_name(archive).partition("/")[2]) for name, archive in archives.items()}
+        for address in addresses.values():
+            for certificate in (upstream.certificate, folder / "registry.crt"):
+                pipe_file(address, file=certificate, command="cat >>/etc/ssl/certs/ca-certificates.crt")
+        runtime = {
+            "io.containerd.cri.v1.images": {"pinned_images": {"sandbox": f"{IMAGES}/pause@{digests['pause']}"}},
+            # As in lab.yml.
+            "io.containerd.cri.v1.runtime": {"restrict_oom_score_adj": True},
+        }
+        variables = {
+            "artifacts_source": "official",
+            "artifacts_accept_unpinned": ["flannel", "flannel_cni"],
+            "artifacts_cache": str(folder / "cache"),
+            "cluster_versions": {},
+            "container_runtime_proxy": {"https": upstream.url, "no_proxy": [registry.ADDRESS]},
+            "__artifacts_digests": str(folder / "digests.txt"),
+            "container_runtime_config": {"plugins": runtime},
+            "addons_coredns_image": f"{image_name(archives['coredns'])}@{digests['coredns']}",
+        }
+        yield Site(upstream, inventory, folder, variables)
+
+
+def test_preview_asks_for_each_file_once_and_downloads_none(site: Site, upstream: Upstream, inventory: Path) -> None:
+    assert_ok(site.run("--check", "--diff"))
+    assert set(Counter(upstream.requests).values()) == {1}
+    assert {request.split()[0] for request in upstream.requests} == {"HEAD"}
+    assert len(upstream.requests) == 2 * len(upstream.digests), "one request for each file, and one for its redirect"
+    assert not (inventory / "artifacts.lock.txt").exists()
+
+
+@pytest.fixture(scope="module")
+def installed(site: Site, upstream: Upstream) -> Run:
+    """The run that built the cluster, while servers failed."""
+    faults = {
+        FLANNEL_CNI: [web_server.cut, web_server.cut_without_length],
+        "kubelet": [web_server.status(503)],
+        f"runc.{ARCHITECTURE}": [web_server.status(429, retry_after="2")],
+        "kube-proxy": [web_server.slow(step=len(upstream.files[upstream.stored_at("kube-proxy")]) // 14, pause=1)],
+    }
+    upstream.faults = {upstream.stored_at(name): answers for name, answers in faults.items()}
+    return assert_ok(site.run())
+
+
+def test_retries_and_progress_are_shown(installed: Run) -> None:
+    for text in (f"{FLANNEL_CNI}: the connection ended after", "kubelet: HTTP 503", "HTTP 429 Too Many Requests; attempt 2 of 5 in 2 s"):
+        assert text in installed.flat_output
+    assert [line for line in installed.output.splitlines() if "/kube-proxy: " in line and line.endswith(" MB")]
+
+
+@pytest.mark.usefixtures("installed")
+def test_hosts_and_the_lock_file_have_the_whole_programs(
+    hosts: Mapping[str, Host], inventory: Path, find_program: Callable[..., Path]
+) -> None:
+    lock = {key: digest for digest, key in map(str.split, (inventory / "artifacts.lock.txt").read_text(encoding="utf-8").splitlines())}
+    found = set()
+    for host in hosts.values():
+        for digest, path in map(str.split, run_command(host, "cd /opt/quorate && sha256sum */*/*").splitlines()):
+            package, version, name = path.split("/")
+            assert version == DEFAULTS[package]
+            found.add((f"{package}/{version}/{ARCHITECTURE}/{name}", digest))
+    assert found == set(lock.items())
+    assert lock == {key: sha256(find_program(key.split("/")[0], key.split("/")[-1]).read_bytes()) for key in lock}
+
+
+@pytest.mark.usefixtures("installed")
+def test_pods_run_images_of_the_registry(upstream: Upstream, kubectl: Callable[..., str]) -> None:
+    kubectl("wait", "--namespace=kube-system", "--for=condition=Ready", "pod", "--selector=k8s-app=kube-dns", "--timeout=100s")
+    for image in ("pause", "coredns/coredns"):
+        assert [request for request in upstream.requests if request.startswith(f"GET {IMAGES}/v2/{image}/blobs/")], image
+
+
+@pytest.mark.usefixtures("installed")
+def test_all_pods_reach_each_other(request: pytest.FixtureRequest) -> None:
+    # As an argument, this fixture of the session would be set up before the cluster exists.
+    workload: Workload = request.getfixturevalue("workload")
+    wait_until_empty("every pod reaches every pod by TCP and UDP", workload.connection_problems, within=30)
+
+
+@pytest.mark.usefixtures("installed")
+def test_files_without_known_digests_are_verified_with_published_checksums(site: Site, upstream: Upstream, tmp_path: Path) -> None:
+    """The run has no digests and no cache, so it downloads everything again. It finds the same files, and changes nothing."""
+    (tmp_path / "digests.txt").touch()
+    upstream.requests.clear()
+    upstream.faults = {upstream.stored_at("SHA256SUMS"): [web_server.cut, web_server.status(503)]}
+    run = site.run(
+        __artifacts_digests=str(tmp_path / "digests.txt"),
+        artifacts_accept_unpinned=list(DEFAULTS),
+        artifacts_cache=str(tmp_path / "cache"),
+        artifacts_lock_file=str(tmp_path / "lock.txt"),
+    )
+    assert_unchanged(assert_ok(run))
+    assert {f"GET {key}" for key in upstream.files} <= set(upstream.requests)
+    assert (tmp_path / "lock.txt").read_bytes() == (site.inventory / "artifacts.lock.txt").read_bytes()
+
+
+@pytest.mark.usefixtures("installed")
+def test_no_other_server_was_asked(upstream: Upstream) -> None:
+    assert upstream.refused == []
