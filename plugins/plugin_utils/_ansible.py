@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible import constants, context
+from ansible import constants, context, template
 from ansible.parsing.vault import VaultLib, VaultSecret
 
 
@@ -54,6 +54,13 @@ def other_action(action: Any, plugin: str, *, module: str, arguments: Mapping[st
     task.action, task.args = module, dict(arguments)
     shared = {name: getattr(action, f"_{name}") for name in ("connection", "play_context", "loader", "templar", "shared_loader_obj")}
     return action._shared_loader_obj.action_loader.get(plugin, task=task, **shared)
+
+
+def templar_with(templar: Any, **settings: Any) -> Any:
+    """A copy of a templar with other settings. With C(jinja2_native), a copy in ansible-core 2.18 would turn null into the text "None"."""
+    if getattr(templar, "jinja2_native", False):
+        settings["finalize"] = template.AnsibleEnvironment().finalize
+    return templar.copy_with_new_env(**settings)
 
 
 def host_of(result: Any) -> str:

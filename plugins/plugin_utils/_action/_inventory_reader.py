@@ -83,7 +83,7 @@ class Reader:
                     values[variable] = None  # keep the name, because it can be a misspelled variable of a role
                 continue
             if not is_plain(value):
-                templar = templar or self._templar.copy_with_new_env(available_variables=raw)
+                templar = templar or _ansible.templar_with(self._templar, available_variables=raw)
                 if not self._compute(variable, host=name, templar=templar, values=values, value=value):
                     continue
             else:

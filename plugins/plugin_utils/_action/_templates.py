@@ -68,7 +68,7 @@ class Templates:
         # The search path ends with "/", so that a template can include another one by its absolute path. The template of CoreDNS does that.
         folders = [os.path.dirname(path), *(place for folder in known for place in (os.path.join(folder, "templates"), folder)), "/"]
         variables = {**_about(name, path), **self._variables}
-        templar = self._action._templar.copy_with_new_env(searchpath=folders, available_variables=variables)
+        templar = _ansible.templar_with(self._action._templar, searchpath=folders, available_variables=variables)
         content = Path(self._action._loader.get_real_file(path)).read_text(encoding="utf-8")
         if PRIVATE_KEY in content:
             raise AnsibleActionFail(
