@@ -19,6 +19,8 @@ ansible:
     # The callback record_run records the output at -vvv and the processes of each run. Each scenario ends with a search for secrets in them.
     ANSIBLE_CALLBACK_PLUGINS: ${MOLECULE_PROJECT_DIRECTORY}/tests/cluster/callback
     QUORATE_RECORDS_PATH: ${MOLECULE_EPHEMERAL_DIRECTORY}/records
+    # Since ansible-core 2.21, results show the arguments of modules only with this setting. The search should see them.
+    ANSIBLE_INJECT_INVOCATION: "true"
   playbooks:
     create: ../shared/create.yml
     converge: ../../playbooks/site.yml

@@ -26,6 +26,7 @@ ansible:
     ANSIBLE_CONFIG: ${MOLECULE_SCENARIO_DIRECTORY}/defaults.cfg
     ANSIBLE_CALLBACKS_ENABLED: quorate.kubernetes.count_executions
     ANSIBLE_COLLECTIONS_PATH: ${MOLECULE_EPHEMERAL_DIRECTORY}/collections
+    ANSIBLE_INJECT_INVOCATION: "false"
     QUORATE_TEST_INSTALLED: "yes"
   playbooks:
     converge: site.yml

@@ -22,4 +22,5 @@ verifier:
     ANSIBLE_CONFIG: ""
     ANSIBLE_CALLBACKS_ENABLED: quorate.kubernetes.count_executions
     ANSIBLE_COLLECTIONS_PATH: ${MOLECULE_EPHEMERAL_DIRECTORY}/collections
+    ANSIBLE_INJECT_INVOCATION: "false"
     QUORATE_TEST_INSTALLED: "yes"

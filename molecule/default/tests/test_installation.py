@@ -27,7 +27,11 @@ SETTINGS_OF_THE_SHELL = {"EDITOR", "PAGER", "ANSIBLE_NOCOLOR"}
 def test_ansible_has_its_defaults():
     command = ["ansible-config", "dump", "--only-changed", "--format=json"]
     changed = json.loads(subprocess.run(command, capture_output=True, text=True, check=True).stdout)
-    assert {setting["name"] for setting in changed if "name" in setting} - OWN_SETTINGS - SETTINGS_OF_THE_SHELL == set()
+    # The shared configuration turns INJECT_INVOCATION on, and this scenario turns it off again.
+    names = {
+        setting["name"] for setting in changed if "name" in setting and (setting["name"], setting["value"]) != ("INJECT_INVOCATION", False)
+    }
+    assert names - OWN_SETTINGS - SETTINGS_OF_THE_SHELL == set()
 
 
 def test_all_runs_so_far_read_their_tasks_from_the_package():

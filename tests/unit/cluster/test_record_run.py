@@ -18,6 +18,7 @@ def test_results_and_command_lines_are_recorded(tmp_path: Path) -> None:
         **os.environ,
         "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
         "ANSIBLE_CALLBACK_PLUGINS": str(ROOT / "tests/cluster/callback"),
+        "ANSIBLE_INJECT_INVOCATION": "true",
         "QUORATE_RECORDS_PATH": str(records),
     }
     program = Path(sys.executable).with_name("ansible-playbook")

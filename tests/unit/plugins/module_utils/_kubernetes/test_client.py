@@ -236,6 +236,8 @@ def serving_tls(folder: Path) -> Iterator[tuple[Server, str, Any]]:
     context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=str(folder / "ca"))
     context.load_cert_chain(folder / "server")
     context.verify_mode = ssl.CERT_REQUIRED
+    # As an API server, accept a CA without key identifiers. Python 3.13 would not.
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     with serving((200, {"a": 1}), context=context) as server:
         yield server, authority, signer
 
