@@ -34,13 +34,13 @@ def test_directories_and_playbooks_of_the_sequence_exist(scenario: Path) -> None
 
 @pytest.mark.parametrize("scenario", SCENARIOS)
 def test_sequence_includes_check_mode_and_idempotence(scenario: Path) -> None:
-    steps = sequence(scenario)
+    steps = ["verify" if step == "verify tests" else step for step in sequence(scenario)]
     wanted = ["create", "verify ../shared/fresh", "converge", "idempotence", "verify", "destroy"]
     if scenario.name not in TOPOLOGIES:
         # Such a scenario tests an operation, so the steps that the topologies cover are optional.
         wanted = [step for step in wanted if step in steps or step in ("create", "converge", "verify", "destroy")]
-    if scenario.name == "journey":
-        # Its tests build the cluster, with the commands of the README.
+    if scenario.name in ("journey", "official"):
+        # Their tests build the cluster.
         wanted.remove("converge")
     assert [step for step in steps if step in wanted] == wanted
 
