@@ -23,6 +23,8 @@ cd "$copy"
 if [ "$1" = sanity ] && [[ " $* " != *" --test"* ]] && [[ $(ansible-test --version) == *" 2.22."* ]]; then
     ansible-test "$@" --skip-test pylint
     environment=$("$here/ansible_environment.sh" 2.21)
-    PATH=$environment/bin:$PATH exec ansible-test "$@" --test pylint
+    # With the Python of the other tests. The pip in an older one may not trust the CAs of this machine, which a mirror of PyPI can need.
+    python=$(python -c 'import sys; print("%d.%d" % sys.version_info[:2])')
+    PATH=$environment/bin:$PATH exec ansible-test "$@" --test pylint --python "$python"
 fi
 exec ansible-test "$@"
