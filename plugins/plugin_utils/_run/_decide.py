@@ -12,6 +12,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import RESTART, START, UNCHANGED, host_action
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._rollout_plan import HostPlan, RolloutStep
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._bootstrap_plan import BOOTSTRAP
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS, LEAVING, LEAVING_ETCD
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
@@ -19,8 +20,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _mo
 
 Topology = Mapping[str, Any]
 Observation = Mapping[str, Any]
-
-BOOTSTRAP = "bootstrap"
 
 
 def cluster(topology: Topology, groups: Mapping[str, Sequence[str]]) -> _model.Cluster:

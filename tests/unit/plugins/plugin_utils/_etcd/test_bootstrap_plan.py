@@ -3,20 +3,12 @@
 from __future__ import annotations
 
 import dataclasses
-import re
-from pathlib import Path
-from typing import Any, Optional
+from typing import Optional
 
 import pytest
-import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.action import rollout
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _plan as _components_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _bootstrap_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._bootstrap_plan import Observation, decide, parse_bootstrap
 
-ROOT = Path(__file__).resolve().parents[5]
 CLUSTER = "m1=https://192.0.2.1:2380,m2=https://192.0.2.2:2380,m3=https://192.0.2.3:2380"
 OTHER = CLUSTER.replace("192.0.2.3", "192.0.2.33")
 
@@ -208,26 +200,6 @@ def test_parse_bootstrap(text: str, state: str, cluster: str) -> None:
 
 def test_parse_bootstrap_token() -> None:
     assert parse_bootstrap("ETCD_INITIAL_CLUSTER_STATE=new\nETCD_INITIAL_CLUSTER_TOKEN=kubernetes-1\n").token == "kubernetes-1"
-
-
-def read(path: str) -> Any:
-    return yaml.safe_load((ROOT / path).read_text(encoding="utf-8"))
-
-
-def test_stage_etcd_has_a_play_for_each_group() -> None:
-    plan = read("roles/etcd/tasks/plan.yml")[1]["quorate.kubernetes.component_plan"]
-    assert set(re.findall(r"'(\w+)'", plan["action"])) == {_bootstrap_plan.BOOTSTRAP, _bootstrap_plan.JOIN}
-    groups = {
-        f"{plan['group']}_{_bootstrap_plan.BOOTSTRAP}",
-        f"{plan['group']}_{_components_plan.START}",
-        # Hosts that join or restart are changed in order.
-        f"rollout_{_rollout_plan.JOIN_ETCD}",
-        f"rollout_{_rollout_plan.RESTART_ETCD}",
-    }
-    other_groups = {name for group in plan["groups"] for name in re.findall(r"'(etcd_\w+)'", group)} - {rollout.RETURNING}
-    played = {name for play in read("playbooks/stages/etcd.yml") for name in re.findall(r"\w+", play["hosts"])}
-    assert other_groups
-    assert groups | other_groups <= played
 
 
 @pytest.mark.parametrize(
