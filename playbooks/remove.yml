@@ -165,6 +165,10 @@
 - name: Change the nodes
   import_playbook: stages/nodes.yml
 
+# The removal of a member cannot be undone. An API server that still runs with the former members could be left without one.
+- name: Check that the hosts that stay no longer need those that leave
+  import_playbook: stages/verify.yml
+
 - name: Remove members from etcd
   hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}"
   strategy: ansible.builtin.linear
