@@ -409,7 +409,9 @@ def test_make_lists_each_target() -> None:
     assert len(targets) > 10
 
 
-def test_sanity_exceptions_are_the_same_for_each_version() -> None:
-    files = [path.read_text(encoding="utf-8") for path in (ROOT / "tests/sanity").glob("ignore-*.txt")]
-    assert len(files) >= 4
-    assert len(set(files)) == 1
+def test_sanity_exceptions_of_the_oldest_version_are_in_all_later_ones() -> None:
+    """Later versions of ansible-test have more rules, and it refuses an exception that is not needed."""
+    lines = (ROOT / "tests/gate/ansible_versions.txt").read_text(encoding="utf-8").splitlines()
+    versions = sorted(".".join(line.split(".")[:2]) for line in lines if line[:1].isdigit())
+    oldest, *later = (set((ROOT / f"tests/sanity/ignore-{version}.txt").read_text(encoding="utf-8").splitlines()) for version in versions)
+    assert [oldest - exceptions for exceptions in later] == [set()] * (len(versions) - 1)
