@@ -123,8 +123,8 @@ def test_spare_replaces_a_failed_member_despite_a_killed_run(
     assert "in the group etcd: remove e2, add e4" in output
     assert hook_calls(output) == [f"{time}_host restart_api_servers {name}" for name in ("m1", "m2") for time in ("before", "after")]
     assert max(module_counts().values()) <= 12
-    # The modules read the facts, wait for the other API server, and change this one.
-    assert {name: module_counts()[name] for name in ("m1", "m2")} == {"m1": 3, "m2": 3}
+    # The modules read the facts, wait for the other API server, change this one, and read the facts again.
+    assert {name: module_counts()[name] for name in ("m1", "m2")} == {"m1": 4, "m2": 4}
     assert member_roles(etcdctl, "e4") == all_voters(["e1", "e3", "e4"])
     assert cluster_id(etcdctl, "e4") == old_cluster_id
     assert run_parallel(lambda name: configured_endpoints(hosts, name), ["m1", "m2"]) == dict.fromkeys(
