@@ -1,0 +1,92 @@
+"""Released versions of the collection, taken from the history of the repository."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+from dataclasses import dataclass
+from pathlib import Path
+
+from lab import paths, platform
+
+from .environments import ansible_environment
+from .lab_command import ROOT
+from .playbook import Run
+
+# The one version that all releases work with. The first fails with 2.18, and none works with 2.21.
+ANSIBLE = "2.19"
+# What a release writes next to its inventory, and the next version has to read.
+STATE = ("pki", "snapshots", "admin.kubeconfig", "artifacts.lock.txt")
+# Only tests use them, and the cluster of the scenario does not.
+NOT_INSTALLED = ("agnhost", "metrics_server", "node_exporter", "otelcol_contrib")
+
+
+@dataclass(frozen=True)
+class Release:
+    """The files of a released commit, and an inventory with the settings of its own lab."""
+
+    folder: Path
+    inventory: Path
+
+    def run_playbook(self, name: str, *arguments: str) -> Run:
+        """Run a playbook of the release with its own ansible.cfg, and with no setting of the scenario."""
+        environment = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "QUORATE_"))}
+        environment |= {"ANSIBLE_CONFIG": str(self.folder / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1"}
+        program = ansible_environment(ANSIBLE) / "bin/ansible-playbook"
+        done = subprocess.run(
+            [program, f"--inventory={self.inventory}", *arguments, f"playbooks/{name}.yml"],
+            cwd=self.folder,
+            env=environment,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            check=False,
+        )
+        return Run(code=done.returncode, output=done.stdout)
+
+    def build_programs(self) -> None:
+        """Let the lab of the release build the programs whose versions the lab of today does not have."""
+        script = "import json, lab.versions; print(json.dumps(lab.versions.DEFAULT))"
+        defaults = json.loads(subprocess.run([sys.executable, "-c", script], cwd=self.folder, capture_output=True, check=True).stdout)
+        missing = [
+            name
+            for name, version in defaults.items()
+            if name not in NOT_INSTALLED and not (paths.cache().artifacts / name / version / platform.architecture()).is_dir()
+        ]
+        if "kubernetes" in missing:
+            missing += ["etcd", "coredns"]
+        if missing:
+            subprocess.run([sys.executable, "-m", "lab", "binaries", "--only", *missing], cwd=self.folder, check=True)
+
+    def coredns_template(self) -> Path:
+        """A copy of the template of CoreDNS that keeps the capability which its official image needs. The first release dropped it."""
+        text = (self.folder / "roles/addons/templates/coredns.yml.j2").read_text(encoding="utf-8")
+        if "NET_BIND_SERVICE" not in text:
+            text = text.replace("drop: [ALL]\n", "drop: [ALL]\n              add: [NET_BIND_SERVICE]\n")
+        path = self.folder.with_name("coredns.yml.j2")
+        path.write_text(text, encoding="utf-8")
+        return path
+
+    def hand_over(self, inventory: Path) -> None:
+        """Copy the CAs, backups and pinned digests into an inventory, as if its user had installed a newer collection."""
+        for name in STATE:
+            if (self.inventory / name).is_dir():
+                shutil.copytree(self.inventory / name, inventory / name)
+            else:
+                shutil.copy2(self.inventory / name, inventory / name)
+
+
+def extract(commit: str, *, folder: Path, inventory: Path) -> Release:
+    """Extract a commit into a folder, with a copy of an inventory that has no generated files."""
+    archive = subprocess.run(["git", "archive", commit], cwd=ROOT, capture_output=True, check=False)
+    assert archive.returncode == 0, f"The commit {commit} is not in this clone. Run git fetch --unshallow. {archive.stderr.decode()}"
+    release = Release(folder / "collection", folder / "inventory")
+    release.folder.mkdir()
+    subprocess.run(["tar", "-x", "-C", release.folder], input=archive.stdout, check=True)
+    shutil.copytree(inventory, release.inventory)
+    shutil.copy(release.folder / "lab/group_vars/all.yml", release.inventory / "group_vars/all/lab.yml")
+    return release
