@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import functools
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
@@ -28,8 +29,17 @@ LATER_FACTS = ("cluster_topology", "host_observation")
 
 def specifications(roles: Path) -> dict[str, Any]:
     """The argument specifications of all roles of the collection, by role."""
-    loader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
-    return {path.parents[1].name: yaml.load(path.read_text("utf-8"), loader) for path in roles.glob("*/meta/argument_specs.yml")}  # noqa: S506 - safe loaders
+    return {path.parents[1].name: _load(path) for path in roles.glob("*/meta/argument_specs.yml")}
+
+
+@functools.cache
+def _role_defaults() -> dict[str, Any]:
+    """The defaults of all roles. A specification lacks one that is an expression, if its variable is a number."""
+    return {name: value for path in ROLES.glob("*/defaults/main.yml") for name, value in (_load(path) or {}).items()}
+
+
+def _load(path: Path) -> Any:
+    return yaml.load(path.read_text("utf-8"), getattr(yaml, "CSafeLoader", yaml.SafeLoader))  # noqa: S506 - safe loaders
 
 
 def is_plain(value: Any) -> bool:
@@ -64,7 +74,7 @@ class Reader:
             for name, value in self._task_vars.items()
             if name.startswith(self._known.prefixes)
             and not (name in own and own[name] == value)
-            and not (name in self._known.specs and self._known.default(name) == value)
+            and not (name in self._known.specs and _role_defaults().get(name) == value)
         }
 
     def host(self, name: str, *, overlay: Mapping[str, Any]) -> tuple[dict[str, Any], str]:
