@@ -124,7 +124,9 @@ def read(path: Path) -> list[Host]:
     """The hosts of an inventory file or directory."""
     if not path.exists():
         raise LabError(f"cannot read the inventory {path}: it does not exist")
-    listing = json.loads(run([command(), "--inventory", str(path), "--list"], timeout=120).stdout)
+    # With these settings Ansible ignores the files that runs write into the folder.
+    environment = {**os.environ, "ANSIBLE_CONFIG": str(SETTINGS.parents[2] / "ansible.cfg")}
+    listing = json.loads(run([command(), "--inventory", str(path), "--list"], timeout=120, env=environment).stdout)
     hosts = parse(listing)
     if names := without_ssh_key(listing):
         folder = (path if path.is_dir() else path.parent) / "group_vars/all"
