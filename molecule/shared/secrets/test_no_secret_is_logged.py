@@ -20,8 +20,8 @@ from tests.cluster.secrets import TEST_SECRET, control_node_secrets, host_secret
 # The name of strings that the search must find. If they are missing, it did not search everything.
 EXPECTED = "expected string"
 # Strings from the journal, from the output at -vvv, and from the shell that starts a module on a host, as root or with sudo. The shell on
-# the control node adds quotes.
-SHELLS = ["/bin/sh -c /usr/bin/python3 && sleep 0", "/bin/sh -c echo BECOME-SUCCESS"]
+# the control node adds quotes. Since ansible-core 2.21 the command needs none, so the string has the login shell of the host too.
+SHELLS = ["/bin/sh -c /usr/bin/python3 && sleep 0", "bash -c /bin/sh -c /usr/bin/python3", "/bin/sh -c echo BECOME-SUCCESS"]
 EXPECTED_STRINGS = dict.fromkeys(["Journal started", "SSH: EXEC", *SHELLS], EXPECTED)
 # The processes of virtual machines cannot be seen from outside. Without containers, the list has only the commands that SSH sends to them.
 EXPECTED_WITHOUT_CONTAINERS = {"/bin/sh -c 'sudo -H -S": EXPECTED}
