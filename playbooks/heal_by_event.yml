@@ -13,9 +13,12 @@
     - name: Run the playbook heal with the original inventory
       # ansible-rulebook gives a playbook a copy of its inventory and deletes it afterwards. The record of a replacement would be lost with the copy.
       ansible.builtin.command:
-        argv: >-
-          {{ [ansible_playbook_python | dirname ~ '/ansible-playbook', '--inventory=' ~ heal_inventory, '--extra-vars=heal_mode=patient'] +
-             heal_watcher_arguments | default([]) + ['quorate.kubernetes.heal'] }}
+        argv: "{{ __heal_start + heal_watcher_arguments | default([]) + ['quorate.kubernetes.heal'] }}"
+      vars:
+        __heal_start:
+          - "{{ ansible_playbook_python | dirname }}/ansible-playbook"
+          - "--inventory={{ heal_inventory }}"
+          - --extra-vars=heal_mode=patient
       environment:
         # ansible-runner sets a callback that prints JSON.
         ANSIBLE_STDOUT_CALLBACK: ansible.builtin.default

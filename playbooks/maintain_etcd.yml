@@ -6,9 +6,7 @@
 
 - name: Remove a corrupt member
   # Only members that answer through the quorum.
-  hosts: >-
-    {{ lookup('quorate.kubernetes.plan', 'survey.with_quorum') | reject('equalto', etcd_corrupt_member) | list
-       if etcd_corrupt_member | default('') else [] }}
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.with_quorum') | reject('eq', etcd_corrupt_member) | list if etcd_corrupt_member | default('') else [] }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true

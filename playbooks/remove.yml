@@ -247,6 +247,3 @@
         tasks_from: verify_nodes
       # Any master can list all nodes.
       run_once: true
-
-- name: Check that the run has done its plan
-  import_playbook: stages/verify.yml

@@ -6,7 +6,8 @@ __addons_image_source: >-
 __addons_nodes: "{{ ansible_play_hosts | map('extract', cluster_topology.hosts) | map('quorate.kubernetes.node_object') }}"
 
 # The templates of all enabled add-ons.
-__addons_templates: >-
-  {{ ([addons_coredns_template] if addons_coredns | bool else []) +
-     ([addons_metrics_server_template] if addons_metrics_server | bool else []) +
-     ([addons_headlamp_template] if addons_headlamp | bool else []) }}
+__addons_templates: "{{ __addons_all | selectattr('enabled') | map(attribute='template') | list }}"
+__addons_all:
+  - {template: "{{ addons_coredns_template }}", enabled: "{{ addons_coredns | bool }}"}
+  - {template: "{{ addons_metrics_server_template }}", enabled: "{{ addons_metrics_server | bool }}"}
+  - {template: "{{ addons_headlamp_template }}", enabled: "{{ addons_headlamp | bool }}"}

@@ -12,5 +12,6 @@
 
 - name: Show the plan
   ansible.builtin.debug:
-    msg: "{{ etcd_maintained.plan or 'There is nothing to do. ' ~ (etcd_maintained.cluster.members | map('quorate.kubernetes.formatted',
-      '{name} has {database_used} of {database_size} bytes in use') | join('; ')) ~ '.' }}"
+    msg: "{{ etcd_maintained.plan or 'There is nothing to do. ' ~ __etcd_sizes | join('; ') ~ '.' }}"
+  vars:
+    __etcd_sizes: "{{ etcd_maintained.cluster.members | map('quorate.kubernetes.formatted', '{name} has {database_used} of {database_size} bytes in use') }}"

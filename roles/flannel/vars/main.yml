@@ -6,9 +6,8 @@ flannel_configuration: >-
   {{ {'Network': cluster_topology.networks.pods, 'Backend': flannel_backend} | quorate.kubernetes.merge_settings(flannel_network) }}
 
 # Users of etcd and their roles. Each node has its own user, so that the user of a compromised host can be deleted.
-__flannel_etcd_users: >-
-  {{ {'root': ['root'], 'kube-apiserver': ['root']} |
-     combine(dict(cluster_topology.nodes | map('regex_replace', '^', 'flannel-') | product([['flannel']]))) }}
+__flannel_etcd_users: "{{ {'root': ['root'], 'kube-apiserver': ['root']} | combine(__flannel_node_users) }}"
+__flannel_node_users: "{{ dict(cluster_topology.nodes | map('regex_replace', '^', 'flannel-') | product([['flannel']])) }}"
 
 __flannel_cni_config:
   name: cbr0

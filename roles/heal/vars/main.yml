@@ -17,6 +17,5 @@ __heal_outcome:
   check_mode: "{{ ansible_check_mode }}"
 
 # The command of the watcher, with this inventory.
-__heal_command: >-
-  {{ (ansible_inventory_sources | map('regex_replace', '^', '--inventory=') | list) +
-     ['--extra-vars=heal_mode=patient'] + heal_watcher_arguments + ['quorate.kubernetes.heal'] }}
+__heal_command: "{{ __heal_inventories + ['--extra-vars=heal_mode=patient'] + heal_watcher_arguments + ['quorate.kubernetes.heal'] }}"
+__heal_inventories: "{{ ansible_inventory_sources | map('regex_replace', '^', '--inventory=') | list }}"

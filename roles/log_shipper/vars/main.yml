@@ -29,9 +29,8 @@ __log_shipper_components:
 
 __log_shipper_audit_directory: "{{ masters_audit_directory | default('/var/log/kubernetes/kube-apiserver') }}"
 
-__log_shipper_sources: >-
-  {{ ['journald'] + (['file_log/pods'] if 'node' in __log_shipper_self.kinds else []) +
-     (['file_log/audit'] if 'master' in __log_shipper_self.kinds else []) }}
+__log_shipper_sources: "{{ ['journald'] + ['node', 'master'] | select('in', __log_shipper_self.kinds) | map('extract', __log_shipper_file_logs) | list }}"
+__log_shipper_file_logs: {node: file_log/pods, master: file_log/audit}
 
 __log_shipper_config:
   extensions:

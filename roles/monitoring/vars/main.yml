@@ -59,6 +59,8 @@ __monitoring_files:
   prometheus.yml: "{{ cluster_topology | quorate.kubernetes.prometheus_config | to_nice_yaml(indent=2, sort_keys=false) }}"
   rules.yml: "{{ lookup('ansible.builtin.file', 'rules.yml') }}\n"
   dashboard.json: "{{ lookup('ansible.builtin.file', 'dashboard.json') }}\n"
-  operator.yml: >-
-    {{ {'apiVersion': 'v1', 'kind': 'List', 'items': cluster_topology | quorate.kubernetes.prometheus_objects(__monitoring_rules)} |
-    to_nice_yaml(indent=2, sort_keys=false) }}
+  operator.yml: "{{ __monitoring_operator_objects | to_nice_yaml(indent=2, sort_keys=false) }}"
+__monitoring_operator_objects:
+  apiVersion: v1
+  kind: List
+  items: "{{ cluster_topology | quorate.kubernetes.prometheus_objects(__monitoring_rules) }}"

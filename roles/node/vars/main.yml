@@ -15,8 +15,10 @@ __node_sysctls:
 __node_kinds: "{{ cluster_topology.hosts[inventory_hostname].kinds }}"
 
 __node_lacks: >-
-  {{ cluster_topology | quorate.kubernetes.host_preparation(
-       host=inventory_hostname, observation=ansible_facts.host_observation, packages=node_packages, networks=node_firewall_networks) }}
+  {{ cluster_topology | quorate.kubernetes.host_preparation(host=inventory_hostname, observation=ansible_facts.host_observation, **__node_needs) }}
+__node_needs:
+  packages: "{{ node_packages }}"
+  networks: "{{ node_firewall_networks }}"
 
 node_components: >-
   {{ (__node_module_components if ansible_facts.host_observation.kernel.modules and node_modules else []) + __node_setting_components }}

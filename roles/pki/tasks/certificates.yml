@@ -1,9 +1,7 @@
 ---
 - name: Install the certificates of the host
   quorate.kubernetes.certificates:
-    certificates: >-
-      {{ __pki_kinds | select('in', __pki_certificates) | map('extract', __pki_certificates) | flatten(levels=1) |
-      map('combine', __pki_defaults) }}
+    certificates: "{{ __pki_own_certificates | map('combine', __pki_defaults) }}"
     trust: "{{ __pki_kinds | select('in', __pki_trust) | map('extract', __pki_trust) | flatten(levels=1) | unique }}"
     retired: "{{ __pki_paths }}"
     pki_directory: "{{ pki_directory }}"

@@ -14,6 +14,6 @@ __remove_otherwise: "{{ 'is refused' if remove_compromised | bool else 'adds the
 
 # Without a group etcd in the inventory, all masters are members.
 __remove_own_group: "{{ (groups.get('etcd') or []) | length > 0 }}" # only for the report
-__remove_regroup: >-
-  {{ 'Take ' ~ __remove_members | join(', ') ~ ' out of the group etcd.' if __remove_own_group else
-     'Create the group etcd with the hosts ' ~ cluster_topology.etcd | reject('in', __remove_members + __remove_hosts) | join(', ') ~ '.' }}
+__remove_regroup: "{{ __remove_take_out if __remove_own_group else __remove_create_group }}"
+__remove_take_out: Take {{ __remove_members | join(', ') }} out of the group etcd.
+__remove_create_group: Create the group etcd with the hosts {{ cluster_topology.etcd | reject('in', __remove_members + __remove_hosts) | join(', ') }}.

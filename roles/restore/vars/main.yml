@@ -20,6 +20,6 @@ __restore_question: |-
   To confirm, add -e restore_confirmed={{ cluster_topology.name }}
 
 __restore_state: >-
-  {{ 'etcd has its quorum now, so you can repair the cluster with remove and site, and lose nothing.'
-     if ansible_play_hosts | map('extract', hostvars) | selectattr('restore_etcd', 'defined') | map(attribute='restore_etcd.reachable', default=false)
-     is any else 'etcd has no quorum now.' }}
+  {{ 'etcd has its quorum now, so you can repair the cluster with remove and site, and lose nothing.' if __restore_quorum else 'etcd has no quorum now.' }}
+__restore_quorum: "{{ __restore_asked | map(attribute='reachable', default=false) is any }}"
+__restore_asked: "{{ ansible_play_hosts | map('extract', hostvars) | map(attribute='restore_etcd', default={}) | list }}"

@@ -8,14 +8,16 @@ __container_runtime_sockets:
   crio: /run/crio/crio.sock
   docker: /run/cri-dockerd.sock
 
-container_runtime_components: >-
-  {{ (__container_runtime_containerd if container_runtime_name == 'containerd' else
-      __container_runtime_crio if container_runtime_name == 'crio' else __container_runtime_docker) +
-     (__container_runtime_images if container_runtime_archives else [{'name': 'container-images', 'state': 'absent'}]) }}
+container_runtime_components: "{{ __container_runtime_services + __container_runtime_images }}"
 
-__container_runtime_common: >-
-  {{ container_runtime_name | quorate.kubernetes.container_runtime(
-       registries=container_runtime_registries, proxy=container_runtime_proxy, classes=container_runtime_classes) }}
+__container_runtime_services: "{{ __container_runtime_containerd if container_runtime_name == 'containerd' else __container_runtime_other }}"
+__container_runtime_other: "{{ __container_runtime_crio if container_runtime_name == 'crio' else __container_runtime_docker }}"
+
+__container_runtime_common: "{{ container_runtime_name | quorate.kubernetes.container_runtime(**__container_runtime_options) }}"
+__container_runtime_options:
+  registries: "{{ container_runtime_registries }}"
+  proxy: "{{ container_runtime_proxy }}"
+  classes: "{{ container_runtime_classes }}"
 
 __container_runtime_image_source: >-
   {{ artifacts_images | default('archives' if artifacts_source | default('official') == 'directory' else 'registry') }}
@@ -28,9 +30,10 @@ __container_runtime_import: "{{ __container_runtime_docker_import if container_r
 __container_runtime_docker_import: "{{ cluster_topology.binaries.docker }}/docker --host unix:///run/docker.sock load --input"
 __container_runtime_ctr_import: "{{ cluster_topology.binaries.containerd }}/ctr --namespace k8s.io images import --local"
 
-__container_runtime_images:
-  - name: container-images
-    unit_template: "{{ container_runtime_images_unit_template }}"
-    watch: "{{ container_runtime_archives }}"
-    ready:
-      timeout: 600  # a slow processor or SD card needs minutes
+__container_runtime_images: "{{ [__container_runtime_importer if container_runtime_archives else {'name': 'container-images', 'state': 'absent'}] }}"
+__container_runtime_importer:
+  name: container-images
+  unit_template: "{{ container_runtime_images_unit_template }}"
+  watch: "{{ container_runtime_archives }}"
+  ready:
+    timeout: 600  # a slow processor or SD card needs minutes

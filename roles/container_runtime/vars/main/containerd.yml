@@ -35,9 +35,10 @@ __container_runtime_containerd:
         - "{{ container_runtime_socket }}"
       timeout: "{{ workers_ready_timeout }}"
 
+__container_runtime_containerd_settings: >-
+  {{ __container_runtime_containerd_config | quorate.kubernetes.merge_settings(__container_runtime_common.config, container_runtime_config) }}
+
 __container_runtime_containerd_files:
   - path: /etc/containerd/config.toml
-    content: >-
-      {{ __container_runtime_containerd_config | quorate.kubernetes.merge_settings(__container_runtime_common.config, container_runtime_config) |
-      quorate.kubernetes.to_toml }}
+    content: "{{ __container_runtime_containerd_settings | quorate.kubernetes.to_toml }}"
     mode: "0600"

@@ -38,11 +38,12 @@ __container_runtime_crio:
         - "{{ container_runtime_socket }}"
       timeout: "{{ workers_ready_timeout }}"
 
+__container_runtime_crio_settings: >-
+  {{ __container_runtime_crio_config | quorate.kubernetes.merge_settings(__container_runtime_common.config, container_runtime_config) }}
+
 __container_runtime_crio_files:
   - path: /etc/crio/crio.conf
-    content: >-
-      {{ __container_runtime_crio_config | quorate.kubernetes.merge_settings(__container_runtime_common.config, container_runtime_config) |
-      quorate.kubernetes.to_toml }}
+    content: "{{ __container_runtime_crio_settings | quorate.kubernetes.to_toml }}"
     mode: "0600"
   # As with the other runtimes, images need no signature.
   - path: /etc/crio/policy.json

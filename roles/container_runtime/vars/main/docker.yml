@@ -30,9 +30,10 @@ __container_runtime_docker:
         - "{{ container_runtime_socket }}"
       timeout: "{{ workers_ready_timeout }}"
 
+__container_runtime_docker_settings: >-
+  {{ __container_runtime_docker_config | quorate.kubernetes.merge_settings(__container_runtime_common.config, container_runtime_config) }}
+
 __container_runtime_docker_files:
   - path: /etc/docker/daemon.json
-    content: >-
-      {{ __container_runtime_docker_config | quorate.kubernetes.merge_settings(__container_runtime_common.config, container_runtime_config) |
-      to_nice_json(indent=2) }}
+    content: "{{ __container_runtime_docker_settings | to_nice_json(indent=2) }}"
     mode: "0600"

@@ -9,9 +9,10 @@ __etcd_log: "{{ etcd_log_directory or etcd_data_directory ~ '/member' }}/wal"
 __etcd_other_endpoints: "{{ cluster_topology.etcd | reject('equalto', inventory_hostname) | map('extract', cluster_topology.etcd_urls) | list }}"
 
 # etcd creates the log under a temporary name beside its final path and renames it. So the parent folder has to belong to etcd.
-__etcd_directories: >-
-  {{ [{'path': etcd_data_directory, 'mode': '0700', 'owner': 'etcd'}] +
-     ([{'path': etcd_log_directory, 'mode': '0700', 'owner': 'etcd'}] if etcd_log_directory else []) }}
+__etcd_directories: "{{ __etcd_possible_directories | selectattr('path') | list }}"
+__etcd_possible_directories:
+  - {path: "{{ etcd_data_directory }}", mode: "0700", owner: etcd}
+  - {path: "{{ etcd_log_directory }}", mode: "0700", owner: etcd}
 
 __etcd_components:
   - name: etcd

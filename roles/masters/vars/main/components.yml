@@ -12,6 +12,12 @@ __masters_store:
 __masters_signing_key: "{{ lookup('quorate.kubernetes.pki_secret', 'service_account_key', **__masters_store) }}"
 __masters_public_keys: "{{ ansible_facts.pki_authorities.service_account.trusted }}"
 
+__masters_controller_manager_kubeconfig: >-
+  {{ __masters_local | quorate.kubernetes.kubeconfig(user='system:kube-controller-manager', directory='/etc/kubernetes/kube-controller-manager') }}
+
+__masters_scheduler_kubeconfig: >-
+  {{ __masters_local | quorate.kubernetes.kubeconfig(user='system:kube-scheduler', directory='/etc/kubernetes/kube-scheduler') }}
+
 __masters_components:
   - name: kube-apiserver
     unit_template: "{{ masters_api_server_unit_template }}"
@@ -79,9 +85,7 @@ __masters_components:
         owner: kube-controller-manager
     files:
       - path: /etc/kubernetes/kube-controller-manager/kubeconfig
-        content: >-
-          {{ __masters_local | quorate.kubernetes.kubeconfig(user='system:kube-controller-manager', directory='/etc/kubernetes/kube-controller-manager') |
-          to_nice_yaml(indent=2) }}
+        content: "{{ __masters_controller_manager_kubeconfig | to_nice_yaml(indent=2) }}"
         mode: "0600"
         owner: kube-controller-manager
       - path: /etc/kubernetes/kube-controller-manager/service-account.key
@@ -104,9 +108,7 @@ __masters_components:
         owner: kube-scheduler
     files:
       - path: /etc/kubernetes/kube-scheduler/kubeconfig
-        content: >-
-          {{ __masters_local | quorate.kubernetes.kubeconfig(user='system:kube-scheduler', directory='/etc/kubernetes/kube-scheduler') |
-          to_nice_yaml(indent=2) }}
+        content: "{{ __masters_scheduler_kubeconfig | to_nice_yaml(indent=2) }}"
         mode: "0600"
         owner: kube-scheduler
       - path: /etc/kubernetes/kube-scheduler/config.yaml

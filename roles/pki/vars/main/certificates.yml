@@ -159,6 +159,7 @@ __pki_paths: "{{ (__pki_certificates.values() | list + __pki_trust.values() | li
 __pki_self: "{{ cluster_topology.hosts[inventory_hostname] }}"
 
 __pki_kinds: "{{ __pki_self.kinds + (['flannel_' ~ cluster_topology.flannel_store] if 'node' in __pki_self.kinds else []) }}"
+__pki_own_certificates: "{{ __pki_kinds | select('in', __pki_certificates) | map('extract', __pki_certificates) | flatten(levels=1) }}"
 __pki_renew: "{{ [pki_renew] | flatten | map('split', ',') | flatten | map('trim') | select }}"
 __pki_defaults:
   days: "{{ pki_certificate_days }}"

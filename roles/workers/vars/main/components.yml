@@ -8,13 +8,27 @@ __workers_unobserved_masters: "{{ cluster_topology.api.servers | dict2items | re
 __workers_step: "{{ lookup('quorate.kubernetes.plan', 'order.node_steps', inventory_hostname) }}"
 
 # Each component may need the ones before it.
-__workers_components: >-
-  {{ node_components + container_runtime_components + (load_balancer_components if cluster_topology.api.balanced else []) +
-     flannel_components + __workers_own_components + node_standalone_components + monitoring_components + log_shipper_components +
-     __workers_former_components }}
+__workers_components: "{{ __workers_parts | flatten(levels=1) }}"
+__workers_parts:
+  - "{{ node_components }}"
+  - "{{ container_runtime_components }}"
+  - "{{ load_balancer_components if cluster_topology.api.balanced else [] }}"
+  - "{{ flannel_components }}"
+  - "{{ __workers_own_components }}"
+  - "{{ node_standalone_components }}"
+  - "{{ monitoring_components }}"
+  - "{{ log_shipper_components }}"
+  - "{{ __workers_former_components }}"
 
 # Removed last, after the components that used it have new settings.
 __workers_former_components: "{{ [] if cluster_topology.api.balanced else [{'name': 'api-load-balancer', 'state': 'absent'}] }}"
+
+__workers_kubelet_settings: >-
+  {{ __workers_kubelet_config | quorate.kubernetes.merge_settings(__workers_kubelet_docker_config, workers_kubelet_config) }}
+__workers_kubelet_kubeconfig: >-
+  {{ cluster_topology.api.local | quorate.kubernetes.kubeconfig(user='kubelet', directory='/etc/kubernetes/kubelet') }}
+__workers_kube_proxy_kubeconfig: >-
+  {{ cluster_topology.api.local | quorate.kubernetes.kubeconfig(user='kube-proxy', directory='/etc/kubernetes/kube-proxy/pki') }}
 
 __workers_own_components:
   - name: kubelet
@@ -31,14 +45,10 @@ __workers_own_components:
         mode: "0600"
         restart: false
       - path: /etc/kubernetes/kubelet/config.yaml
-        content: >-
-          {{ __workers_kubelet_config | quorate.kubernetes.merge_settings(__workers_kubelet_docker_config, workers_kubelet_config) |
-          to_nice_yaml(indent=2) }}
+        content: "{{ __workers_kubelet_settings | to_nice_yaml(indent=2) }}"
         mode: "0600"
       - path: /etc/kubernetes/kubelet/kubeconfig
-        content: >-
-          {{ cluster_topology.api.local | quorate.kubernetes.kubeconfig(user='kubelet', directory='/etc/kubernetes/kubelet') |
-          to_nice_yaml(indent=2) }}
+        content: "{{ __workers_kubelet_kubeconfig | to_nice_yaml(indent=2) }}"
         mode: "0600"
     watch:
       - /etc/kubernetes/pki/ca.crt
@@ -62,9 +72,7 @@ __workers_own_components:
         content: "{{ __workers_kube_proxy_config | quorate.kubernetes.merge_settings(workers_kube_proxy_config) | to_nice_yaml(indent=2) }}"
         mode: "0600"
       - path: /etc/kubernetes/kube-proxy/kubeconfig
-        content: >-
-          {{ cluster_topology.api.local | quorate.kubernetes.kubeconfig(user='kube-proxy', directory='/etc/kubernetes/kube-proxy/pki') |
-          to_nice_yaml(indent=2) }}
+        content: "{{ __workers_kube_proxy_kubeconfig | to_nice_yaml(indent=2) }}"
         mode: "0600"
     watch:
       - /etc/kubernetes/pki/ca.crt

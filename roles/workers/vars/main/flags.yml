@@ -8,11 +8,8 @@ __workers_cipher_suites:
   - TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256
 
 # Labels that a kubelet may set on its own node. The role addons sets the others through the API.
-__workers_node_labels: >-
-  {{ {
-       'topology.kubernetes.io/zone': __workers_self.zone or none,
-       'topology.kubernetes.io/region': __workers_self.region or none,
-     } | quorate.kubernetes.merge_settings }}
+__workers_node_labels: "{{ __workers_location | dict2items | selectattr('value') | items2dict }}"
+__workers_location: "{{ {'topology.kubernetes.io/zone': __workers_self.zone, 'topology.kubernetes.io/region': __workers_self.region} }}"
 
 __workers_kubelet_flags:
   config: /etc/kubernetes/kubelet/config.yaml
@@ -23,9 +20,11 @@ __workers_kubelet_flags:
   register-with-taints: "{{ __workers_self.taints }}"
 
 # With this feature, kubectl exec fails on nodes with Docker: https://github.com/Mirantis/cri-dockerd/issues/569. Older releases do not have it.
-__workers_kubelet_docker_config: >-
-  {{ {'featureGates': {'ExtendWebSocketsToKubelet': false}}
-  if container_runtime_name == 'docker' and cluster_topology.versions.kubernetes is version('1.36', '>=') else {} }}
+__workers_kubelet_docker_config: "{{ {'featureGates': {'ExtendWebSocketsToKubelet': false}} if __workers_breaks_exec else {} }}"
+__workers_breaks_exec: "{{ container_runtime_name == 'docker' and cluster_topology.versions.kubernetes is version('1.36', '>=') }}"
+
+# With systemd-resolved, /etc/resolv.conf names a resolver on the loopback address, which pods cannot reach.
+__workers_resolved: /run/systemd/resolve/resolv.conf
 
 __workers_kubelet_config:
   apiVersion: kubelet.config.k8s.io/v1beta1
@@ -47,9 +46,7 @@ __workers_kubelet_config:
   makeIPTablesUtilChains: true
   podPidsLimit: 4096
   readOnlyPort: 0
-  resolvConf: >-
-    {{ '/run/systemd/resolve/resolv.conf'
-    if ansible_facts.host_observation.probes['/run/systemd/resolve/resolv.conf'] == 'filled' else '/etc/resolv.conf' }}
+  resolvConf: "{{ __workers_resolved if ansible_facts.host_observation.probes[__workers_resolved] == 'filled' else '/etc/resolv.conf' }}"
   seccompDefault: true
   tlsCertFile: /etc/kubernetes/kubelet/serving.crt
   tlsPrivateKeyFile: /etc/kubernetes/kubelet/serving.key
