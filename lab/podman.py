@@ -32,7 +32,8 @@ RUNNING_SHARE = 1 / 3
 # With cgroup v1, all containers of podman together get as much processor time as one process of this machine, such as a fork of Ansible.
 # Then etcd and the API servers miss their deadlines. Real servers have their own processors, so the hosts get the weight of 20 processes.
 CPU_SHARES = Path("/sys/fs/cgroup/cpu/libpod_parent/cpu.shares")
-HOSTS_WEIGHT = 20 * 1024
+DEFAULT_WEIGHT = 1024
+HOSTS_WEIGHT = 20 * DEFAULT_WEIGHT
 
 T = TypeVar("T")
 
@@ -81,8 +82,7 @@ class Lab:
             _ensure_network(*network)
         parallel(lambda host: self._create(host, inventory=inventory, image_name=images[host.kind]), todo.create)
         self._start_or_replace(todo, inventory=inventory, images=images)
-        if CPU_SHARES.exists():
-            run(as_root(["sh", "-c", f"echo {HOSTS_WEIGHT} > {CPU_SHARES}"]))
+        set_weight_of_hosts(HOSTS_WEIGHT)
         parallel(self._wait_for_ssh, todo.create)
         verbs = {"created": todo.create, "started": todo.start, "unchanged": todo.unchanged}
         text = ", ".join(f"{' '.join(host.name for host in hosts)} {verb}" for verb, hosts in verbs.items() if hosts)
@@ -238,7 +238,13 @@ def _ensure_network(name: str, subnet: str) -> None:
         podman("network", "create", "--disable-dns", "--subnet", subnet, "--label", f"{LABEL}=network", name)
 
 
+def set_weight_of_hosts(weight: int) -> None:
+    """Set the share of processor time that all hosts have together. See CPU_SHARES."""
+    if CPU_SHARES.exists():
+        run(as_root(["sh", "-c", f"echo {weight} > {CPU_SHARES}"]))
+
+
 def give_priority_of_hosts(pid: int) -> None:
     """Let a process of this machine share the processor time of the hosts. Otherwise it hardly runs while they are busy. See CPU_SHARES."""
-    if CPU_SHARES.exists():
+    if CPU_SHARES.exists() and int(CPU_SHARES.read_text(encoding="utf-8")) > DEFAULT_WEIGHT:
         run(as_root(["sh", "-c", f"echo {pid} > {CPU_SHARES.with_name('cgroup.procs')}"]))

@@ -3,6 +3,7 @@
 # Also saves the CAs and keys on the control node, in an encrypted archive.
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
+  vars: {__cluster_needs: etcd}
 
 - name: Save a snapshot of etcd
   import_playbook: stages/snapshot.yml

@@ -15,6 +15,7 @@
       vars:
         # Other runs may work on the cluster until something has to be changed. The lock is taken then.
         __cluster_lock: false
+        __cluster_needs: etcd
 
 - name: Query every member of etcd for its status
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.etcd') }}"

@@ -11,6 +11,8 @@
       ansible.builtin.import_role:
         name: quorate.kubernetes.cluster
         tasks_from: check
+      vars:
+        __cluster_needs: masters
 
 - name: Find a master that can give the user rights
   import_playbook: stages/reachable_master.yml

@@ -3,6 +3,7 @@
 # With -e etcd_corrupt_member=NAME it first removes a member that has the alarm CORRUPT. The data of that member is backed up on its host.
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
+  vars: {__cluster_needs: etcd}
 
 - name: Remove a corrupt member
   # Only members that answer through the quorum.
@@ -24,6 +25,12 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
+    # Again, because the play before has no hosts if the limit leaves out the other members.
+    - name: Check that the member is corrupt, or has left
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.etcd
+        tasks_from: check_corrupt_member
+
     - name: Back up the data
       ansible.builtin.include_role:
         name: quorate.kubernetes.etcd

@@ -11,6 +11,8 @@
       ansible.builtin.import_role:
         name: quorate.kubernetes.cluster
         tasks_from: check
+      vars:
+        __cluster_needs: localhost
 
 - name: Write the files of monitoring
   hosts: localhost

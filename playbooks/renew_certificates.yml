@@ -3,6 +3,7 @@
 # -e pki_renew=all renews all of them, -e pki_renew=kubelet,etcd those of some components. --check --diff lists them.
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
+  vars: {__cluster_needs: hosts}
 
 - name: Renew certificates
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"

@@ -2,6 +2,7 @@
 # Removes everything that the collection installed on the hosts: on all of them, or on those of --limit. Needs -e reset_confirmed=true.
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
+  vars: {__cluster_needs: inventory}
 
 - name: Ask for confirmation, and check that the rest of the cluster survives
   # Spares too, because one may be a member of etcd, or may hold the data of a former member.

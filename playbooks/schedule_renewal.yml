@@ -12,6 +12,8 @@
       ansible.builtin.import_role:
         name: quorate.kubernetes.cluster
         tasks_from: check
+      vars:
+        __cluster_needs: localhost
 
 - name: Renew certificates from the control node
   hosts: localhost

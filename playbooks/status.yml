@@ -14,6 +14,7 @@
       vars:
         # Other runs may work on the cluster.
         __cluster_lock: false
+        __cluster_needs: inventory
 
 - name: Observe the cluster
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"

@@ -33,8 +33,9 @@ class ActionModule(ActionBase):
         action = _ansible.other_action(self, plugin, module=module, arguments=given["arguments"])
         for kind in (_executions.MODULE, _executions.COMMAND):
             _host_action.count(self, kind=kind, name=module)
+        variables = _host_action.with_silent_discovery(task_vars, delegate=self._task.delegate_to)
         try:
-            result = action.run(task_vars=_host_action.with_silent_discovery(task_vars, delegate=self._task.delegate_to))
+            result = _host_action.connected(self, lambda: action.run(task_vars=variables), variables=variables)
         finally:
             action.cleanup()
         return _host_action.with_allowed_facts(result, facts=frozenset(), shared=bool(self._task.run_once))

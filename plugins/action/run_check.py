@@ -14,7 +14,21 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._rollout_plan import HostPlan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _verify
 
-RESULTS = (_host_plans.ETCD, _host_plans.OPTIONS, _host_plans.CONTROL_PLANE, _host_plans.NODE)
+RESULTS = {
+    _host_plans.ETCD: ("etcd", "snapshot_timer"),
+    _host_plans.OPTIONS: ("options",),
+    _host_plans.CONTROL_PLANE: ("control_plane",),
+    _host_plans.NODE: ("node",),
+}
+"""The registered result of each comparison, and the fields of a HostPlan that come from it."""
+
+NEEDS = {
+    "etcd": "member of etcd",
+    "hosts": "host of the cluster",
+    "inventory": "host of the cluster",
+    "localhost": "control node",
+    "masters": "master",
+}
 
 NO_PLAN = (
     "The run has changed no component, because it ended before it had a plan. Correct the errors above. If there are none, --limit has no host of the "
@@ -33,8 +47,8 @@ def missing(plan: _model.Plan, topology: Mapping[str, Any], hostvars: Mapping[st
     """The steps of each host that the run has not done."""
     found, lacked_programs = {}, set(plan.programs.hosts)
     for name in plan.changes.verify:
-        variables = _ansible.raw_variables(hostvars, name)
-        steps = _verify.missing(plan.changes.hosts[name], _left(variables, run=topology["run"], kinds=topology["hosts"][name]["kinds"]))
+        variables, planned = _ansible.raw_variables(hostvars, name), plan.changes.hosts[name]
+        steps = _verify.missing(planned, _left(planned, variables, run=topology["run"], kinds=topology["hosts"][name]["kinds"]))
         if name in lacked_programs and variables[_host_plans.PROGRAMS].get("plan", True):
             steps.insert(0, _verify.INSTALL_PROGRAMS)
         if steps:
@@ -42,11 +56,24 @@ def missing(plan: _model.Plan, topology: Mapping[str, Any], hostvars: Mapping[st
     return found
 
 
-def _left(variables: Mapping[str, Any], *, run: str, kinds: list[str]) -> HostPlan:
-    """What is still to do on a host. If it was not observed and compared again, its results are those that the plan was made from."""
+def _left(planned: HostPlan, variables: Mapping[str, Any], *, run: str, kinds: list[str]) -> HostPlan:
+    """What is still to do on a host.
+
+    If it was not observed and compared again, its results are those that the plan was made from. If a comparison has failed, its steps are still to do.
+    """
     observation = _observation.of_host(variables, run=run)
-    left = _host_plans.plan({name: variables.get(name) or {} for name in RESULTS}, observation, kinds=kinds)
-    return dataclasses.replace(left, boot=_host_plans.boot(observation))
+    results = {name: variables[name] for name in RESULTS if _host_plans.has_succeeded(variables.get(name))}
+    unknown = {field: getattr(planned, field) for name, fields in RESULTS.items() if name not in results for field in fields}
+    return dataclasses.replace(_host_plans.plan(results, observation, kinds=kinds), boot=_host_plans.boot(observation), **unknown)
+
+
+def _check_limit(needs: str, plan: _model.Plan, task_vars: Mapping[str, Any]) -> None:
+    control_node = _ansible.raw_variables(task_vars["hostvars"], "localhost")["inventory_hostname"]
+    needed = [control_node] if needs == "localhost" else getattr(plan.cluster, needs)
+    if not set(needed) & set(task_vars["ansible_play_hosts_all"]):
+        raise _decision.Refused(
+            f"Nothing was changed, because --limit has no {NEEDS[needs]}, and this playbook works there. Leave --limit out, or add {needed[0]} to it."
+        )
 
 
 class ActionModule(_decision.DecisionAction):
@@ -54,6 +81,7 @@ class ActionModule(_decision.DecisionAction):
 
     BYPASS_HOST_LOOP = True
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
+        "needs": {"type": "str", "choices": list(NEEDS)},
         "required": {"type": "bool", "default": True},
         "state": {"type": "str", "choices": ["begun", "done"], "default": "done"},
     }
@@ -64,6 +92,8 @@ class ActionModule(_decision.DecisionAction):
             # This task has the tag always. Further tags come from an import, so the user has chosen to leave the playbook out.
             if not plan.decided and not set(self._task.tags) - {"always"}:
                 raise _decision.Refused(NOT_KEPT if "cluster_topology" in task_vars else TAGS)
+            if plan.decided and arguments["needs"]:
+                _check_limit(arguments["needs"], plan, task_vars)
             return {"verified": []}
         if arguments["required"] and "changes" not in plan.decided:
             raise _decision.Refused(NO_PLAN)

@@ -19,6 +19,12 @@ extends_documentation_fragment:
   - quorate.kubernetes._attributes.action
   - quorate.kubernetes._internal
 options:
+  needs:
+    description:
+      - With O(state=begun), the kind of host that the playbook works on. The module fails if the limit of the run has none.
+      - V(hosts) are all hosts of the cluster but unused spares. V(inventory) has these too.
+    type: str
+    choices: [etcd, hosts, inventory, localhost, masters]
   required:
     description:
       - Whether to fail if the run has not decided its changes.

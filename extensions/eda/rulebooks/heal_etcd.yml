@@ -1,7 +1,7 @@
 ---
 # Replaces dead etcd members with spares, by Event-Driven Ansible. Run it in the directory of the collection:
 #   ansible-rulebook --rulebook quorate.kubernetes.heal_etcd --inventory extensions/eda/inventory.yml --vars vars.yml
-# vars.yml names the inventory of the cluster, such as etcd_inventory: /srv/inventories/production. Its variables such as heal_after set the limits.
+# vars.yml names the inventory of the cluster, such as etcd_inventory: /srv/production/hosts.yml. Its variables such as heal_after set the limits.
 - name: Heal etcd
   hosts: all
   sources:

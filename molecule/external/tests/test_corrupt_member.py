@@ -57,8 +57,9 @@ def test_corrupt_member_is_backed_up_and_joins_again(
     run_without_name = run_playbook("maintain_etcd", inventory=inventory)
     assert run_without_name.code != 0, run_without_name.last_lines
     assert f"etcd_corrupt_member={corrupt_member}" in run_without_name.flat_output, run_without_name.last_lines
-    run_for_healthy_member = run_playbook("maintain_etcd", f"--extra-vars=etcd_corrupt_member={remaining[0]}", inventory=inventory)
-    assert "of which etcd has no alarm CORRUPT" in run_for_healthy_member.flat_output, run_for_healthy_member.last_lines
+    for limit in ("all", remaining[0]):
+        refused = run_playbook("maintain_etcd", f"--extra-vars=etcd_corrupt_member={remaining[0]}", f"--limit={limit}", inventory=inventory)
+        assert "of which etcd has no alarm CORRUPT" in refused.flat_output, refused.last_lines
     assert etcd.member_roles(etcdctl, HEALTHY_MEMBER) == etcd.all_voters(group_hosts("etcd"))
 
     assert_ok(run_playbook("maintain_etcd", f"--extra-vars=etcd_corrupt_member={corrupt_member}", inventory=inventory))

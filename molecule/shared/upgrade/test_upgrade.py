@@ -8,7 +8,7 @@ import os
 import re
 import ssl
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -16,6 +16,7 @@ from typing import Any
 import pytest
 from testinfra.host import Host
 
+from lab import podman
 from lab import versions as lab_versions
 from tests.cluster import applications
 from tests.cluster.api import Api
@@ -34,6 +35,14 @@ ETCD = lab_versions.ETCD[lab_versions.minor(KUBERNETES)]
 MAX_MODULES = 30
 # Caches of file digests. Check mode updates them too.
 CACHE_FILES = ("/var/lib/quorate/digests.json", "/var/lib/quorate/artifact_digests.json")
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _without_weights() -> Iterator[None]:
+    """Neither the hosts nor the clients get more processor time than other processes."""
+    podman.set_weight_of_hosts(podman.DEFAULT_WEIGHT)
+    yield
+    podman.set_weight_of_hosts(podman.HOSTS_WEIGHT)
 
 
 @pytest.fixture(scope="module")

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Any, ClassVar
 
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
@@ -19,6 +19,9 @@ INTERPRETER = "ansible_python_interpreter"
 
 FAIL_ON_LOST_CONNECTION = "__fail_on_lost_connection"
 """A variable that turns a lost connection into a failed task. A block sets it if its rescue section has to run then, which Ansible would skip."""
+
+KEEPALIVES = "-o ServerAliveInterval=10 -o ServerAliveCountMax=3"
+"""Without them, a task on a host that loses its power hangs for hours. Its run would hold the lock that the playbook heal needs."""
 
 
 class HostAction(ActionBase):
@@ -37,12 +40,8 @@ class HostAction(ActionBase):
         self._use_pipelining()
         variables = kwargs["task_vars"] = with_silent_discovery(kwargs.get("task_vars") or {}, delegate=self._task.delegate_to)
         count(self, kind=_executions.MODULE, name=kwargs.get("module_name") or (args[0] if args else self._task.action))
-        try:
-            result: dict[str, Any] = super()._execute_module(*args, **kwargs)
-        except AnsibleConnectionFailure as error:
-            if not variables.get(FAIL_ON_LOST_CONNECTION):
-                raise
-            return {"failed": True, "msg": f"The connection to this host was lost: {error}"}
+        execute = super()._execute_module
+        result = connected(self, lambda: execute(*args, **kwargs), variables=variables)
         result = with_allowed_facts(result, facts=self.FACTS, shared=bool(self._task.run_once))
         if problem := _observation.problem(result):
             return {
@@ -67,6 +66,21 @@ class HostAction(ActionBase):
                 f"Unset ANSIBLE_KEEP_REMOTE_FILES, and use a connection and a become method that can pipeline, such as ssh with sudo (now: "
                 f"{self._connection.transport}{' with ' + self._connection.become.name if self._connection.become else ''})."
             )
+
+
+def connected(action: ActionBase, work: Callable[[], dict[str, Any]], *, variables: Mapping[str, Any]) -> dict[str, Any]:
+    """The result of some work on the connection of an action, which ends within half a minute if the host dies."""
+    if action._connection.transport == "ssh":
+        given = action._connection.get_option("ssh_extra_args") or ""
+        if KEEPALIVES not in given:
+            # Last, because ssh takes the first value of an option. So the settings of the inventory and of ansible.cfg win.
+            action._connection.set_option("ssh_extra_args", f"{given} {KEEPALIVES}")
+    try:
+        return work()
+    except AnsibleConnectionFailure as error:
+        if not variables.get(FAIL_ON_LOST_CONNECTION):
+            raise
+        return {"failed": True, "msg": f"The connection to this host was lost: {error}"}
 
 
 def count(action: ActionBase, *, kind: str, name: str) -> None:

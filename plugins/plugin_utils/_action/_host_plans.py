@@ -27,14 +27,19 @@ REBOOT = "reboot_plan"
 PROGRAMS = "__artifacts_result"
 
 
+def has_succeeded(found: Any) -> bool:
+    """Whether a registered value is the result of a task that has run and has not failed."""
+    return isinstance(found, Mapping) and not (found.get("skipped") or found.get("failed") or found.get("unreachable"))
+
+
 def result(host: str, variables: Mapping[str, Any], name: str) -> Mapping[str, Any]:
     """A result that a host must have. Raises L(Refused) without it, because a host that was not compared may need changes."""
-    found = variables.get(name)
-    if not isinstance(found, Mapping) or found.get("skipped") or found.get("failed") or found.get("unreachable"):
+    if not has_succeeded(variables.get(name)):
         raise _decision.Refused(
             f"The run stops, because it cannot plan the changes of {host}: the task that registers {name} has failed or has not run there. "
             "Correct the errors above, and run the playbook from its beginning."
         )
+    found: Mapping[str, Any] = variables[name]
     return found
 
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: finds the plan of a run in the variables of a task or a play.
 
-It is a variable of localhost, so that a play can read it before it has hosts, and no host has a copy. roles/cluster/tasks/decide.yml sets it.
+It is a variable of localhost, so that a play can read it before it has hosts. roles/cluster/tasks/decide.yml sets it.
 """
 
 from __future__ import annotations

@@ -26,9 +26,11 @@
   vars:
     __cluster_part: cluster
 
-- name: Check that no tag leaves out the run
+- name: Check that no tag and no limit leaves out the run
   quorate.kubernetes.run_check:
     state: begun
+    # Playbooks without the stage verify set it.
+    needs: "{{ __cluster_needs | default(omit) }}"
   # One answer for all hosts.
   run_once: true
   tags: [always]

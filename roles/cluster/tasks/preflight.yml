@@ -3,6 +3,7 @@
   ansible.builtin.import_role:
     name: quorate.kubernetes.flannel
     tasks_from: definition
+    public: true
 
 - name: Check all hosts, and if there are errors, their programs too
   block:

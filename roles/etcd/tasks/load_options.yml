@@ -4,13 +4,16 @@
   ansible.builtin.import_role:
     name: quorate.kubernetes.node
     tasks_from: definition
+    public: true
 
 - name: Load the variables of the metrics proxy
   ansible.builtin.import_role:
     name: quorate.kubernetes.monitoring
     tasks_from: definition
+    public: true
 
 - name: Load the variables of the log shipper
   ansible.builtin.import_role:
     name: quorate.kubernetes.log_shipper
     tasks_from: definition
+    public: true

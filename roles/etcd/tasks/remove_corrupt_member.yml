@@ -1,22 +1,6 @@
 ---
-- name: Read the members and alarms of etcd
-  quorate.kubernetes.etcd_info:
-    endpoints: "{{ __etcd_other_endpoints }}"
-  register: etcd_alarms
-
-- name: Refuse to remove a member without the alarm CORRUPT
-  ansible.builtin.assert:
-    # If it is no member any more, an interrupted run has removed it.
-    that:
-      - etcd_corrupt_member in cluster_topology.etcd
-      - __etcd_member_ids | length == 0 or __etcd_member_ids | select('in', __etcd_corrupt_ids) | length > 0
-    fail_msg: >-
-      etcd_corrupt_member says {{ etcd_corrupt_member }}, of which etcd has no alarm CORRUPT, so nothing was changed.
-      To remove a member for another reason use the playbook remove.
-    quiet: true
-  vars:
-    __etcd_corrupt_ids: "{{ etcd_alarms.alarms | selectattr('alarm', 'equalto', 'CORRUPT') | map(attribute='member') | list }}"
-    __etcd_member_ids: "{{ etcd_alarms.members | selectattr('name', 'equalto', etcd_corrupt_member) | map(attribute='id') | list }}"
+- name: Check that the member is corrupt
+  ansible.builtin.import_tasks: check_corrupt_member.yml
 
 - name: Remove the member
   quorate.kubernetes.etcd_member:

@@ -3,6 +3,7 @@
   ansible.builtin.import_role:
     name: quorate.kubernetes.masters
     tasks_from: definition
+    public: true
 
 - name: Find tokens that the old key signed
   quorate.kubernetes.service_account_tokens_info:

@@ -94,6 +94,38 @@ def test_limit_without_a_host_of_the_cluster_is_no_success(run):
     assert "--limit has no host of the cluster" in output
 
 
+@pytest.mark.parametrize(
+    ("playbook", "limit", "needed"),
+    [
+        ("backup", "w1", "m1"),
+        ("heal", "w1", "m1"),
+        ("kubeconfig", "w1", "m1"),
+        ("maintain_etcd", "w1", "m1"),
+        ("monitoring", "m1", "localhost"),
+        ("renew_certificates", "web", "m1"),
+        ("reset", "web", "m1"),
+        ("schedule_renewal", "m1", "localhost"),
+        ("status", "web", "m1"),
+        ("watch_etcd", "m1", "localhost"),
+    ],
+)
+def test_limit_without_a_host_that_the_playbook_works_on_is_refused(playbook, limit, needed, run):
+    code, output = run(f"quorate.kubernetes.{playbook}", "--limit", limit, "--check")
+    assert code == 2, output
+    assert f"Leave --limit out, or add {needed} to it" in output
+
+
+@pytest.mark.parametrize(("given", "interval"), [("", "10"), ("-o ServerAliveInterval=45", "45")], ids=["default", "own setting"])
+def test_ssh_has_keepalives(given, interval, run, tmp_path):
+    """With -G, ssh prints the settings that it would use, and does not connect."""
+    ssh = tmp_path / "ssh"
+    ssh.write_text(f'#!/bin/sh\nssh -G "$@" > {tmp_path}/settings\nexit 255\n', encoding="utf-8")
+    ssh.chmod(0o755)
+    variables = {"ansible_ssh_executable": str(ssh), "ansible_ssh_common_args": given}
+    run("quorate.kubernetes.backup", "--limit", "m1", "-e", json.dumps(variables))
+    assert f"serveraliveinterval {interval}" in (tmp_path / "settings").read_text(encoding="utf-8").splitlines()
+
+
 def test_each_play_names_a_field_of_the_plan(run):
     code, output = run("--syntax-check", *PLAYBOOKS)
     assert (code, "WARNING" in output) == (0, False), output

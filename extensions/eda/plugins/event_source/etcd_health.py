@@ -52,7 +52,7 @@ EXAMPLES = r"""
   hosts: all
   sources:
     - quorate.kubernetes.etcd_health:
-        inventory: /srv/inventories/production
+        inventory: /srv/production/hosts.yml
   rules:
     - name: Replace a dead member with a spare
       condition: event.action == "heal" or event.action == "cancel"

@@ -67,6 +67,23 @@ def test_run_fails_until_the_hosts_show_its_steps():
     assert sorted(run.call(run_check)["verified"]) == ["m1", "w1"]
 
 
+@pytest.mark.parametrize("result", [None, {"skipped": True}, {"failed": True}], ids=["not run", "skipped", "failed"])
+@pytest.mark.parametrize(
+    ("name", "planned", "step"),
+    [
+        ("etcd_plan", {**UNCHANGED, "action": "restart"}, "restart etcd"),
+        ("masters_plan", {"actions": {"kube-apiserver": "restart"}}, "restart kube-apiserver"),
+        ("workers_plan", {"actions": {"kubelet": "restart"}}, "restart kubelet"),
+    ],
+)
+def test_missing_result_never_means_done(name, planned, step, result):
+    run = Run()
+    run.hosts["m1"][name] = planned
+    run.plan()
+    run.hosts["m1"][name] = result
+    assert run.call(run_check)["msg"].splitlines()[1:-1] == [f"m1: {step}"]
+
+
 def test_hosts_without_changes_are_not_observed_again():
     assert Run().plan()["run_plan"]["changes"]["verify"] == []
 
