@@ -1,4 +1,10 @@
 ---
+# Ansible loads filters and tests at their first use. In a task, that is a new process each time. These processes inherit what a play has loaded.
+- name: Load the filters once
+  hosts: "{{ [{} | quorate.kubernetes.merge_settings] | select('string') | list }}"  # none
+  strategy: ansible.builtin.linear
+  gather_facts: false
+
 - name: Check the inventory
   # localhost, so that an inventory without hosts is an error too. all, so that the check also runs with a limit.
   hosts: localhost:all

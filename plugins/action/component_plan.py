@@ -27,6 +27,7 @@ class ActionModule(_decision.DecisionAction):
         "action": {"type": "str"},
         "also": {"type": "dict", "default": {}},
         "components": {"type": "list", "elements": "dict", "required": True},
+        "files": {"type": "list", "elements": "dict", "default": []},
         "group": {"type": "str"},
         "groups": {"type": "list", "elements": "str", "default": []},
     }
@@ -35,8 +36,9 @@ class ActionModule(_decision.DecisionAction):
         observation = _observation.current(task_vars)
         if not observation:
             raise _decision.Refused("This host was not observed in this run, so nothing can be planned for it. Run host_facts first.")
+        templates = _templates.Templates(self, task_vars)
         try:
-            _entries, components = _component_definitions.parse(arguments["components"], _templates.Templates(self, task_vars))
+            _entries, components = _component_definitions.parse(arguments["components"], templates)
         except _component_definitions.DefinitionError as error:
             raise _decision.Refused(str(error)) from error
         plans = _plan.plans(components, observation)
@@ -47,6 +49,7 @@ class ActionModule(_decision.DecisionAction):
             "action": action,
             "actions": actions,
             "also": {name: boolean(value) for name, value in arguments["also"].items()},
+            "differing_files": _component_definitions.differing_files(arguments["files"], observation["files"], templates),
             "plan": [str(step) for steps in plans for step in steps],
             **_groups.add_to_groups(self, task_vars, [group, *arguments["groups"]]),
         }

@@ -33,6 +33,13 @@ options:
     type: list
     elements: dict
     required: true
+  files:
+    description:
+      - Files that belong to no component, such as those of a timer. RV(differing_files) has the result.
+      - Each has a C(path), and its C(content) or C(template). Without both, the file has to be absent.
+    type: list
+    elements: dict
+    default: []
   group:
     description:
       - Prefix of a group that the host joins. The name of the group ends with RV(action), such as C(nodes_restart).
@@ -76,7 +83,13 @@ also:
   description: The findings of O(also).
   returned: always
   type: dict
-  sample: {snapshot_timer: true}
+  sample: {store_network: true}
+differing_files:
+  description: The paths of O(files) that the host has with another content.
+  returned: always
+  type: list
+  elements: str
+  sample: [/etc/systemd/system/etcd-snapshot.timer]
 plan:
   description: The steps in words. Do not parse them.
   returned: always

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Iterable, Mapping
 from typing import Any
 
@@ -25,6 +26,13 @@ def parse(
         return rendered, [_components_model.parse(entry) for entry in rendered]
     except (_components_model.ComponentError, KeyError, TypeError, AttributeError) as error:
         raise DefinitionError(f"The components of this task are not valid: {error}") from error
+
+
+def differing_files(entries: Iterable[Mapping[str, Any]], observed: Mapping[str, Any], templates: _templates.Templates) -> list[str]:
+    """The paths of files without a component whose content is not the observed one."""
+    contents = {entry["path"]: _with_text(entry, "template", "content", templates).get("content") for entry in entries}
+    wanted = {path: None if text is None else hashlib.sha256(text.encode()).hexdigest() for path, text in contents.items()}
+    return [path for path, digest in wanted.items() if digest != (observed.get(path) or {}).get("digest")]
 
 
 def _rendered(entry: Mapping[str, Any], templates: _templates.Templates) -> dict[str, Any]:

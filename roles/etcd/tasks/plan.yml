@@ -14,7 +14,7 @@
     also:
       returns: "{{ __etcd_decision.returns }}"
       store_network: "{{ etcd_flannel }}"
-      snapshot_timer: "{{ __etcd_snapshot_observed != __etcd_snapshot_wanted }}"
+    files: "{{ __etcd_snapshot_wanted if etcd_snapshot_schedule else __etcd_snapshot_absent }}"
     action: "{{ __etcd_decision.action if __etcd_decision.action in ['bootstrap', 'join'] else omit }}"
   vars:
     __etcd_decision: "{{ etcd_bootstrap_plan.hosts[inventory_hostname] }}"

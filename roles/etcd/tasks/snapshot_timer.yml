@@ -2,9 +2,7 @@
 - name: Install or remove the snapshot timer
   quorate.kubernetes.timer:
     name: etcd-snapshot
-    files: "{{ __etcd_snapshot_files }}"
-    service: "{{ __etcd_snapshot_service }}"
-    timer: "{{ __etcd_snapshot_timer }}"
+    files: "{{ {__etcd_snapshot_script: __etcd_snapshot_script_text} }}"
+    service: "{{ lookup('ansible.builtin.template', etcd_snapshot_unit_template) }}"
+    timer: "{{ lookup('ansible.builtin.template', etcd_snapshot_timer_template) }}"
     state: "{{ 'started' if etcd_snapshot_schedule else 'absent' }}"
-  # The observation shows whether anything differs. If not, the host is not contacted.
-  when: __etcd_snapshot_observed != __etcd_snapshot_wanted
