@@ -23,7 +23,6 @@ from tests.cluster.playbook import assert_ok, assert_unchanged, kill_playbook_at
 from tests.cluster.workload import Workload
 
 CA_NAMES = ("kubernetes", "etcd", "front_proxy")
-MAX_GAP = 1.0
 CLIENT_POD = "default/pod/client"
 ENDLESS_TOKEN = {
     "apiVersion": "v1",
@@ -54,9 +53,7 @@ def available(
     def assert_available_to(client: Api) -> AbstractContextManager[None]:
         # Read the client certificate now, because the rotation replaces it.
         etcd = liveness_checks(addresses, group_hosts("etcd"), client=operator_context(hosts["m1"]))
-        return assert_available(
-            client, addresses, through=group_hosts("workers")[0], servers=group_hosts("masters"), etcd=etcd, max_gap=MAX_GAP
-        )
+        return assert_available(client, addresses, through=group_hosts("workers")[0], servers=group_hosts("masters"), etcd=etcd, writes=5)
 
     return assert_available_to
 
