@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from typing import Any
 from unittest import mock
 
@@ -60,3 +61,14 @@ def test_failures(observed: dict[str, Any] | None, arguments: dict[str, Any], wo
 def test_groups(active: str, arguments: dict[str, Any], groups: list[str]) -> None:
     result = run(observation(active=active), group="nodes", **arguments)
     assert result.get("joined", []) == groups
+
+
+@pytest.mark.parametrize(
+    ("on_host", "wanted", "differs"),
+    [("daily", "daily", False), ("daily", "hourly", True), (None, "daily", True), ("daily", None, True), (None, None, False)],
+)
+def test_files_without_a_component(on_host, wanted, differs):
+    observed = observation()
+    file = on_host and {"digest": hashlib.sha256(on_host.encode()).hexdigest()}
+    result = run({**observed, "files": {**observed["files"], "/etc/timer": file}}, files=[{"path": "/etc/timer", "content": wanted}])
+    assert result["differing_files"] == (["/etc/timer"] if differs else [])
