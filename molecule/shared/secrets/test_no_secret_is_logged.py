@@ -19,15 +19,19 @@ from tests.cluster.secrets import TEST_SECRET, control_node_secrets, host_secret
 
 # The name of strings that the search must find. If they are missing, it did not search everything.
 EXPECTED = "expected string"
-# Strings from the journal, from the output at -vvv, and from the shell that starts a module on a host, as root or with sudo. The shell on
-# the control node adds quotes. Since ansible-core 2.21 the command needs none, so the string has the login shell of the host too.
-SHELLS = ["/bin/sh -c /usr/bin/python3 && sleep 0", "bash -c /bin/sh -c /usr/bin/python3", "/bin/sh -c echo BECOME-SUCCESS"]
+# How the shell begins that runs a module on a host, as root or with sudo. It lives as long as the module, so the samples of processes have it.
+SHELLS = ("/bin/sh -c /usr/bin/python3", "/bin/sh -c echo BECOME-SUCCESS")
+# Strings from the journal, from the output at -vvv, and from the list of processes.
 EXPECTED_STRINGS = dict.fromkeys(["Journal started", "SSH: EXEC", *SHELLS], EXPECTED)
 # The processes of virtual machines cannot be seen from outside. Without containers, the list has only the commands that SSH sends to them.
 EXPECTED_WITHOUT_CONTAINERS = {"/bin/sh -c 'sudo -H -S": EXPECTED}
 
 # Returns the places and names of secrets in files of this machine, or in all logs of a host.
 Search = Callable[..., set[tuple[str, str]]]
+
+
+def has_containers(variables: Mapping[str, Mapping[str, Any]]) -> bool:
+    return any(values.get("lab_kind") != MACHINE for values in variables.values())
 
 
 @pytest.fixture(scope="module")
@@ -39,7 +43,7 @@ def search(inventory: Path, hosts: Mapping[str, Host], variables: Mapping[str, M
     on_control_node = control_node_secrets(inventory, passphrase=passphrases.get("pki_passphrase", ""))
     secrets = {**host_secrets(hosts), **on_control_node, **passphrases, "the secret of the tests": TEST_SECRET}
     names = search_patterns(secrets) | EXPECTED_STRINGS
-    if all(values.get("lab_kind") == MACHINE for values in variables.values()):
+    if not has_containers(variables):
         names |= EXPECTED_WITHOUT_CONTAINERS
     return lambda *places, address=None: search_files(names, *places, address=address)
 
@@ -59,9 +63,12 @@ def test_hosts_log_no_secret(addresses: Mapping[str, str], search: Search) -> No
     assert [name for name in addresses if ("journal: systemd-journald", EXPECTED) not in places[name]] == []
 
 
-def test_runs_show_no_secret(search: Search) -> None:
+def test_runs_show_no_secret(search: Search, variables: Mapping[str, Mapping[str, Any]]) -> None:
     """Neither in the output at -vvv nor in the arguments of a process, on hosts and on the control node."""
     records = Path(os.environ["QUORATE_RECORDS_PATH"])
     places = {"control node": search(str(records))}
     fail_on_leaks(places)
     assert places == {"control node": {(str(records / name), EXPECTED) for name in ("output.log", "processes.txt")}}
+    # ssh on the control node has the same string, at the end of its arguments.
+    commands = (records / "processes.txt").read_text(encoding="utf-8", errors="replace").splitlines()
+    assert any(command.startswith(SHELLS) for command in commands) or not has_containers(variables)
