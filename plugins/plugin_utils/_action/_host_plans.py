@@ -49,7 +49,7 @@ def plan(results: Mapping[str, Mapping[str, Any]], observation: Mapping[str, Any
     reasons = results.get(REBOOT, {}).get("reasons") or ()
     return HostPlan(
         etcd=etcd.get("action", UNCHANGED),
-        snapshot_timer=bool(etcd.get("differing_files") or (etcd.get("also") or {}).get("snapshot_timer")),
+        snapshot_timer=bool(etcd.get("differing_files")),
         options=results.get(OPTIONS, {}).get("actions") or {},
         control_plane=results.get(CONTROL_PLANE, {}).get("actions") or {},
         node=node,
