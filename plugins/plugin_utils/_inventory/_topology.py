@@ -23,7 +23,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _flags as _etcd_flags
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory, inventory_problems
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion, _group_checks, _host_checks, _label_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
 CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane:NoSchedule"
 LOOPBACK = "127.0.0.1"
@@ -130,7 +131,10 @@ def _plain(value: Any) -> Any:
 
 def problems(inventory: Inventory) -> Iterator[Problem]:
     """All errors in an inventory."""
-    yield from inventory_problems(inventory)
+    yield from _group_checks.problems(inventory)
+    yield from _host_checks.problems(inventory)
+    yield from _expulsion.problems(inventory.hosts, inventory.expulsions)
+    yield from _label_checks.problems(inventory)
     yield from _identity_problems(inventory)
     yield from _version_problems(inventory)
     yield from _network_problems(inventory)

@@ -6,7 +6,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._expulsion import Expulsion
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory, inventory_problems
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._record import RecordError
 
 NOW = 1797494400.0  # 2026-12-17T08:00:00Z
@@ -53,6 +53,6 @@ def test_entry_is_removed_after_the_certificates_have_expired(days: int, remaini
 )
 def test_expelled_name_in_the_inventory_is_a_problem(groups: dict[str, list[str]], *, refused: bool) -> None:
     inventory = Inventory({"masters": ["m1"], **groups}, {}, {"m1": "192.0.2.1", "w1": "192.0.2.2", "w2": "192.0.2.3"}, {}, expulsions=[W2])
-    result = [problem for problem in inventory_problems(inventory) if "expelled" in problem.what]
+    result = [problem for problem in _expulsion.problems(inventory.hosts, inventory.expulsions) if "expelled" in problem.what]
     assert [problem.hosts for problem in result] == [("w2",)] * refused
     assert all("Give a new machine another name" in problem.remedy for problem in result)

@@ -1,4 +1,4 @@
-"""Problems of the groups, names and addresses in an inventory."""
+"""Problems of the groups and labels in an inventory."""
 
 from __future__ import annotations
 
@@ -7,7 +7,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory, inventory_problems
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _group_checks, _label_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
 DEFAULTS = {"cluster_name": "kubernetes", "cluster_allow_even_etcd": False}
 
@@ -21,7 +22,8 @@ def inventory(groups: dict[str, str], *, connections: dict[str, str] | None = No
 
 
 def problems_of(cluster: Inventory) -> list[str]:
-    return [f"{problem.place or '+'.join(problem.hosts)}: {problem.what}" for problem in inventory_problems(cluster)]
+    found = [problem for checks in (_group_checks, _label_checks) for problem in checks.problems(cluster)]
+    return [f"{problem.place or '+'.join(problem.hosts)}: {problem.what}" for problem in found]
 
 
 @pytest.mark.parametrize(
@@ -81,13 +83,9 @@ def test_inventory_without_problems(groups: dict[str, str]) -> None:
         pytest.param(
             {"masters": "a", "workers": "b", "etcd": "c", "etcd_spares": "c"}, ["c: in the groups etcd and etcd_spares"], id="spare"
         ),
-        pytest.param(
-            {"masters": "a A c", "workers": "c"}, ["A: the name", "A\\+a: .* differ only in"], id="names that differ only in case"
-        ),
-        pytest.param({"masters": "a;b", "workers": "../c"}, [r'\.\./c: the name "\.\./c"', 'a;b: the name "a;b"'], id="not RFC 1123"),
     ],
 )
-def test_groups_and_names(groups: dict[str, str], expected: list[str]) -> None:
+def test_groups(groups: dict[str, str], expected: list[str]) -> None:
     problems = problems_of(inventory(groups))
     assert len(problems) == len(expected), problems
     assert [pattern for pattern, problem in zip(expected, problems) if not re.match(pattern, problem)] == []
@@ -118,25 +116,6 @@ def test_spares_need_the_same_etcd_variables_as_members(
     problems = problems_of(inventory(groups, b=member, c=other, d=member, e=spare))
     assert len(problems) == bool(expected), problems
     assert not expected or (problems[0].startswith("e: ") and expected in problems[0])
-
-
-@pytest.mark.parametrize(
-    ("connection", "node_address", "expected"),
-    [
-        pytest.param("192.0.2.9", None, "", id="ansible_host is an address"),
-        pytest.param("a.example.com", "192.0.2.9", "", id="both"),
-        pytest.param("a.example.com", None, 'a: node_address is not set, and ansible_host "a.example.com" is no IPv4 address', id="name"),
-        pytest.param("", None, 'a: node_address is not set, and the name "a" is no IPv4 address', id="neither"),
-        pytest.param("192.0.2.9", "x", 'a: node_address "x" is no IPv4 address', id="node_address is no address"),
-        pytest.param("127.0.0.1", None, 'a: node_address is not set, and ansible_host "127.0.0.1" cannot be reached', id="loopback"),
-        pytest.param("192.0.2.2", None, "a+b: a, b have the same address 192.0.2.2", id="duplicate address"),
-        pytest.param("192.0.2.9", "192.0.2.2", "a+b: a, b have the same address 192.0.2.2", id="duplicate address in node_address"),
-    ],
-)
-def test_addresses(connection: str, node_address: str | None, expected: str) -> None:
-    problems = problems_of(inventory({"masters": "a", "workers": "b"}, connections={"a": connection}, a={"node_address": node_address}))
-    assert len(problems) == bool(expected), problems
-    assert not expected or problems[0].startswith(expected)
 
 
 def test_problem_names_hosts_with_different_values() -> None:

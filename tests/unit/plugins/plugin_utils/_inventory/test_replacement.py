@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _replacement
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory, inventory_problems
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _group_checks, _replacement
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._record import RecordError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._replacement import Replacement
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._topology import topology
@@ -66,7 +66,7 @@ def test_entries_are_removed_once_the_inventory_is_changed(members: str, pairs: 
 )
 def test_incomplete_change_of_the_inventory_is_a_problem(groups: dict[str, str], expected: list[str]) -> None:
     known = inventory(groups)
-    problems = [f"{', '.join(one.hosts)}: {one.what}" for one in inventory_problems(known)]
+    problems = [f"{', '.join(one.hosts)}: {one.what}" for one in _group_checks.problems(known)]
     assert len(problems) == len(expected), problems
     assert all(problem.startswith(start) for problem, start in zip(problems, expected))
 
@@ -80,7 +80,7 @@ def test_topology_contains_the_spare_instead_of_the_old_member() -> None:
 
 def test_master_remains_a_master_after_the_replacement_of_its_member() -> None:
     known = inventory({"masters": "e1 e2 e3", "etcd_spares": "s1"})
-    assert list(inventory_problems(known)) == []
+    assert list(_group_checks.problems(known)) == []
     fact = topology(known).as_fact()
     assert (fact["etcd"], fact["masters"]) == (["e1", "e3", "s1"], ["e1", "e2", "e3"])
     assert fact["hosts"]["e2"]["kinds"] == ["master", "node"]

@@ -1,0 +1,55 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: checks the labels and taints that an inventory gives to nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import label_key_problem, label_value_problem, taint_problem
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+
+# kubelet does not start with a label of these domains, except for those below.
+RESERVED_DOMAINS = ("kubernetes.io", "k8s.io")
+ALLOWED_DOMAINS = ("kubelet.kubernetes.io", "node.kubernetes.io")
+ALLOWED_LABELS = ("topology.kubernetes.io/zone", "topology.kubernetes.io/region")
+
+
+def problems(inventory: Inventory) -> Iterator[Problem]:
+    """Labels and taints that Kubernetes would refuse."""
+    for host in inventory.hosts:
+        yield from _placement_problems(inventory, host)
+
+
+def _placement_problems(inventory: Inventory, host: str) -> Iterator[Problem]:
+    def problem(what: str) -> Problem:
+        return Problem(hosts=(host,), what=what, remedy="Correct it; it becomes a property of the Kubernetes node")
+
+    for name in ("node_zone", "node_region"):
+        value = inventory.of(host, name, "")
+        if label_value_problem(value):
+            yield problem(f"{name} {show(value)} {label_value_problem(value)}")
+    for key, value in inventory.of(host, "node_labels", {}).items():
+        reason = label_key_problem(key) or _reserved_label_problem(key)
+        if reason:
+            yield problem(f"the key {show(key)} in node_labels {reason}")
+        if not isinstance(value, str):
+            yield problem(f"the value {show(value)} of {show(key)} in node_labels is no text: quote it")
+        elif label_value_problem(value):
+            yield problem(f"the value {show(value)} of {show(key)} in node_labels {label_value_problem(value)}")
+    for taint in inventory.of(host, "node_taints", []):
+        if taint_problem(taint):
+            yield problem(f"{show(taint)} in node_taints {taint_problem(taint)}")
+
+
+def _reserved_label_problem(key: str) -> str:
+    domain = key.rpartition("/")[0]
+
+    def below(domains: Sequence[str]) -> bool:
+        return any(domain == parent or domain.endswith(f".{parent}") for parent in domains)
+
+    if key in ALLOWED_LABELS or not below(RESERVED_DOMAINS) or below(ALLOWED_DOMAINS):
+        return ""
+    return "belongs to Kubernetes: a kubelet that gives itself this label does not start"
