@@ -13,6 +13,7 @@
     contents:
       - /etc/etcd/bootstrap.env
       - /etc/kubernetes/cluster.json
+      - /etc/kubernetes/kube-apiserver/authorization.yaml
       - /etc/kubernetes/flanneld/net-conf.json
       - /etc/firewalld/zones/trusted.xml
       - /sys/fs/selinux/enforce
