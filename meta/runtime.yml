@@ -46,6 +46,7 @@ action_groups:
     - run_plan
     - served_certificates
     - service_account_tokens_info
+    - smoke_test
     - status
     - timer
     - topology

@@ -8,6 +8,7 @@ It keeps one connection open, because a run sends many small requests.
 
 from __future__ import annotations
 
+import base64
 import contextlib
 import dataclasses
 import http.client
@@ -17,14 +18,19 @@ import re
 import ssl
 import time
 import urllib.parse
-from collections.abc import Iterable, Mapping
-from typing import Any, Optional
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import IO, Any, Optional
 
 APPLY = "application/apply-patch+yaml"
 MERGE = "application/merge-patch+json"
 
 RETRY_STATUSES = (0, 429, 503, 504)
 RETRY_SECONDS = 0.25
+
+EXEC_PROTOCOL = "v5.channel.k8s.io"
+"""The WebSocket protocol of kubectl exec. The first byte of each message is its channel."""
+STDOUT, STATUS = b"\x01", b"\x03"
+LONGEST_MESSAGE = 2**20
 
 
 class KubernetesError(Exception):
@@ -236,6 +242,35 @@ class Client:
             raise self._error(f"GET {self.server}{path}", status, text)
         return text
 
+    def execute(self, pod: str, command: Sequence[str]) -> str:
+        """Run a command in the only container of the pod at this path, and return its standard output. This is not retried."""
+        tried = f"GET {self.server}{pod}/exec"
+        query = urllib.parse.urlencode({"command": command, "stdout": "true", "stderr": "true"}, doseq=True)
+        headers = {
+            "Connection": "Upgrade",
+            "Upgrade": "websocket",
+            "Sec-WebSocket-Key": base64.b64encode(os.urandom(16)).decode(),
+            "Sec-WebSocket-Protocol": EXEC_PROTOCOL,
+            "Sec-WebSocket-Version": "13",
+            "User-Agent": "quorate.kubernetes",
+        }
+        try:
+            # After the upgrade a connection is of no use for other requests.
+            self.close()
+            connection = self._connect()
+            connection.request("GET", f"{pod}/exec?{query}", headers=headers)
+            with connection.getresponse() as response:
+                if response.status != 101:
+                    raise self._error(tried, response.status, response.read().decode("utf-8", "replace"))
+                output, status = _command_result(response.fp)
+        except (OSError, ValueError, http.client.HTTPException) as error:
+            raise KubernetesError(f"{tried} failed: {type(error).__name__}: {error}") from error
+        finally:
+            self.close()
+        if status.get("status") != "Success":
+            raise KubernetesError(f"{tried} failed: {status.get('message') or 'the connection ended before the command'}")
+        return output
+
     def request(
         self,
         method: str,
@@ -310,6 +345,39 @@ class Client:
             details=answer.get("details"),
             continue_token=(answer.get("metadata") or {}).get("continue") or "",
         )
+
+
+def _command_result(stream: IO[bytes]) -> tuple[str, dict[str, Any]]:
+    """The standard output of a command, and its Status object, which comes last. That is empty if the connection ends before."""
+    output = b""
+    for message in _messages(stream):
+        channel, content = message[:1], message[1:]
+        if channel == STDOUT:
+            output = (output + content)[:LONGEST_MESSAGE]
+        elif channel == STATUS and content:
+            status = json.loads(content)
+            return output.decode("utf-8", "replace"), status if isinstance(status, dict) else {}
+    return "", {}
+
+
+def _messages(stream: IO[bytes]) -> Iterator[bytes]:
+    """The messages of a WebSocket server, until it closes the connection. See RFC 6455, section 5.2."""
+    message = b""
+    while len(head := stream.read(2)) == 2:
+        final, opcode, length = head[0] & 0x80, head[0] & 0x0F, head[1] & 0x7F
+        if length >= 126:
+            length = int.from_bytes(stream.read(2 if length == 126 else 8), "big")
+        if len(message) + length > LONGEST_MESSAGE:
+            raise ValueError(f"a message has more than {LONGEST_MESSAGE} bytes")
+        payload = stream.read(length)
+        if opcode == 8:
+            return
+        # Higher codes are ping and pong.
+        if opcode < 8:
+            message += payload
+            if final:
+                yield message
+                message = b""
 
 
 def _worth_retrying(status: int, text: str) -> bool:

@@ -44,6 +44,10 @@ def serving(*responses: tuple[int, Any], context: ssl.SSLContext | None = None, 
             fake.requests.append((self.command, self.path, json.loads(body) if body else None, self.headers.get("Content-Type", "")))
             fake.connections.add(self.client_address)
             status, content = fake.responses.pop(0) if len(fake.responses) > 1 else fake.responses[0]
+            if status == 101:
+                self.wfile.write(b"HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\n" + content)
+                self.close_connection = True
+                return
             text = json.dumps(content).encode()
             self.send_response(status)
             self.send_header("Content-Length", str(len(text)))
@@ -278,3 +282,46 @@ def test_client_of_rejects_missing_certificates(changes: dict[str, Any], problem
     parameters = {"identity": {"certificate": "c", "key": "k", "trusted": ""}, "ca": None, "server": "https://127.0.0.1:1", **changes}
     with pytest.raises(_client.KubernetesError, match=problem):
         _client.client_of(parameters)
+
+
+def frame(payload: bytes, *, first_byte: int = 0x82) -> bytes:
+    """A WebSocket frame of a server. By default it is binary and final."""
+    size = len(payload)
+    length = bytes([size]) if size < 126 else b"\x7e" + size.to_bytes(2, "big") if size < 2**16 else b"\x7f" + size.to_bytes(8, "big")
+    return bytes([first_byte]) + length + payload
+
+
+SUCCESS = frame(b'\x03{"metadata":{},"status":"Success"}')
+
+
+@pytest.mark.parametrize(
+    ("frames", "output"),
+    [
+        pytest.param(frame(b"\x01") + frame(b"\x01a") + frame(b"\x02error") + frame(b"\x01b"), "ab", id="channels"),
+        pytest.param(frame(b"\x01" + b"a" * 300) + frame(b"\x01" + b"b" * 70000), "a" * 300 + "b" * 70000, id="long frames"),
+        pytest.param(
+            frame(b"\x01a", first_byte=0x02) + frame(b"ping", first_byte=0x89) + frame(b"b", first_byte=0x80), "ab", id="fragments"
+        ),
+    ],
+)
+def test_execute_returns_the_standard_output(frames: bytes, output: str) -> None:
+    with serving((101, frames + SUCCESS), (200, {"kind": "Pod"})) as server:
+        client = server.client()
+        assert client.execute("/pods/a", ["/program", "-a b"]) == output
+        assert client.get("/pods/a") == {"kind": "Pod"}
+    assert server.requests[0][1] == "/pods/a/exec?command=%2Fprogram&command=-a+b&stdout=true&stderr=true"
+
+
+@pytest.mark.parametrize(
+    ("response", "message"),
+    [
+        pytest.param((403, {"message": "exec is forbidden"}), "exec is forbidden", id="refused"),
+        pytest.param((101, frame(b'\x03{"status":"Failure","message":"exit code 1"}')), "exit code 1", id="command fails"),
+        pytest.param((101, frame(b"\x01a") + frame(b"", first_byte=0x88)), "ended before", id="closed without a status"),
+        pytest.param((101, SUCCESS[:10]), "JSONDecodeError", id="cut off"),
+        pytest.param((101, b"\x82\x7f" + b"\x7f" * 8), "more than", id="endless frame"),
+    ],
+)
+def test_execute_fails_without_a_status_of_success(response: tuple[int, Any], message: str) -> None:
+    with serving(response) as server, pytest.raises(_client.KubernetesError, match=message):
+        server.client().execute("/pods/a", ["/program"])

@@ -1,0 +1,40 @@
+---
+# Tests the cluster with pods, and removes them again: ansible-playbook -i INVENTORY quorate.kubernetes.smoke_test
+# The exit code is 2 if a check fails. --limit chooses the nodes. --check only reads the nodes.
+- name: Check the inventory
+  hosts: localhost:all
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Check the inventory
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: check
+      vars:
+        __cluster_needs: hosts
+
+- name: Find a master that can run the test
+  import_playbook: stages/reachable_master.yml
+
+- name: Test the cluster
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Run the checks
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.smoke_test
+        tasks_from: run
+
+- name: Decide the exit code
+  # localhost comes first, so the recap does not name a healthy host as failed. With --limit, it is the first host of the run.
+  hosts: localhost:all
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
+    - name: Fail if a check has failed
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.smoke_test
+        tasks_from: verdict

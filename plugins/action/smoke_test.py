@@ -1,0 +1,86 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action plugin of the module smoke_test. It runs one check after the other on a master, and prints their results."""
+
+from __future__ import annotations
+
+import dataclasses
+import secrets
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _model, _objects
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _smoke_report
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+
+
+def cluster_arguments(topology: Mapping[str, Any], *, master: str, hosts: list[str]) -> dict[str, Any]:
+    """The options of the module that follow from the topology and the hosts of the play. They have the names of nodes, not of hosts."""
+    chosen = {master, *hosts}
+    names = {host: topology["hosts"][host]["name"] for host in topology["nodes"]}
+    return {
+        # A new name, because the namespace of an earlier test may stay Terminating.
+        "namespace": _objects.PREFIX + secrets.token_hex(3),
+        "nodes": [name for host, name in names.items() if host in chosen],
+        "runner": names[master],
+        "api_servers": {names[host]: url for host, url in topology["api"]["servers"].items()},
+        "domain": topology["domain"],
+    }
+
+
+class ActionModule(_api.ApiAction):
+    """Run all checks. The last one removes the objects, whatever the others have returned."""
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        task_vars = task_vars or {}
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        try:
+            outcomes = self._run_checks(task_vars)
+        except _authority.AuthorityError as error:
+            return {**result, "failed": True, "msg": str(error)}
+        verdict = _smoke_report.verdict(outcomes, cluster=task_vars["cluster_topology"]["name"], preview=self._task.check_mode)
+        self._display.display("\n".join(["", *_smoke_report.report(outcomes), "", verdict]))
+        return {
+            **result,
+            "changed": any(outcome.changed for outcome in outcomes.values()),
+            "passed": not any(outcome.findings for outcome in outcomes.values()),
+            "verdict": verdict,
+            "checks": [_returned(check, outcome) for check, outcome in outcomes.items()],
+        }
+
+    def _run_checks(self, task_vars: dict[str, Any]) -> dict[str, _model.Outcome]:
+        master = str(self._task.delegate_to or task_vars["inventory_hostname"])
+        arguments = {
+            **self.public_arguments(),
+            "identity": self.identity(task_vars),
+            **cluster_arguments(task_vars["cluster_topology"], master=master, hosts=task_vars["ansible_play_hosts_all"]),
+        }
+        outcomes: dict[str, _model.Outcome] = {}
+        for number, (check, title) in enumerate(_model.CHECKS.items(), 1):
+            if reason := self._reason_to_skip(check, outcomes, nodes=arguments["nodes"]):
+                outcomes[check] = _model.Outcome(arguments["nodes"], reason, skipped=True)
+                continue
+            self._display.display(f"Check {number} of {len(_model.CHECKS)}: {title}")
+            returned = self._execute_module(
+                module_name="quorate.kubernetes.smoke_test", module_args={**arguments, "check": check}, task_vars=task_vars
+            )
+            outcomes[check] = _smoke_report.parse(returned)
+            # A new certificate, because all checks together may take longer than one is valid.
+            arguments |= {"nodes": list(outcomes[check].nodes), "identity": self.identity(task_vars)}
+        return outcomes
+
+    def _reason_to_skip(self, check: str, outcomes: Mapping[str, _model.Outcome], *, nodes: list[str]) -> str:
+        if check == "nodes":
+            return ""
+        if self._task.check_mode:
+            return "check mode creates no pods"
+        if check == "cleanup":
+            return "nothing was created" if outcomes["pods"].skipped else ""
+        return "" if nodes else "an earlier check has left no node to test"
+
+
+def _returned(check: str, outcome: _model.Outcome) -> dict[str, Any]:
+    findings = [{**dataclasses.asdict(finding), "nodes": list(finding.nodes)} for finding in outcome.findings]
+    return {"name": check, "state": outcome.state, "summary": outcome.summary, "findings": findings}

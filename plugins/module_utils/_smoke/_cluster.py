@@ -1,0 +1,119 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: creates, reads and removes the objects of the smoke test."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _objects
+
+Object = dict[str, Any]
+
+MANAGER = "quorate-smoke-test"
+POLL_SECONDS = 0.5
+ADMISSION_SECONDS = 10
+
+NAMESPACES = _client.Resource("/api/v1", "namespaces", namespaced=False)
+PRIORITY_CLASSES = _client.Resource("/apis/scheduling.k8s.io/v1", "priorityclasses", namespaced=False)
+RESOURCES = {
+    "Deployment": _client.Resource("/apis/apps/v1", "deployments", namespaced=True),
+    "Event": _client.Resource("/api/v1", "events", namespaced=True),
+    "Namespace": NAMESPACES,
+    "Pod": _client.PODS,
+    "PriorityClass": PRIORITY_CLASSES,
+    "Service": _client.Resource("/api/v1", "services", namespaced=True),
+    "ServiceAccount": _client.Resource("/api/v1", "serviceaccounts", namespaced=True),
+}
+DNS_ENDPOINTS = "/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices"
+
+
+def wait(done: Callable[[], bool], *, seconds: float) -> bool:
+    """Whether a condition becomes true in time."""
+    end = time.monotonic() + seconds
+    while not done():
+        if time.monotonic() >= end:
+            return False
+        time.sleep(POLL_SECONDS)
+    return True
+
+
+class Cluster:
+    """The API, as one run of the smoke test uses it."""
+
+    def __init__(self, client: _client.Client, namespace: str) -> None:
+        self._client = client
+        self._namespace = namespace
+
+    def path(self, kind: str, name: str = "") -> str:
+        return RESOURCES[kind].path(name=name, namespace=self._namespace)
+
+    def apply(self, thing: Mapping[str, Any]) -> Object:
+        """Create or change an object. Admission forbids a pod until its caches have the new PriorityClass and ServiceAccount."""
+        end = time.monotonic() + ADMISSION_SECONDS
+        while True:
+            try:
+                return self._client.apply(self.path(thing["kind"], thing["metadata"]["name"]), thing, manager=MANAGER)
+            except _client.KubernetesError as error:
+                if error.status != 403 or time.monotonic() >= end:
+                    raise
+            time.sleep(POLL_SECONDS)
+
+    def label(self, pod: str, label: str) -> None:
+        self._client.merge(self.path("Pod", pod), {"metadata": {"labels": {label: "true"}}}, manager=MANAGER)
+
+    def delete_pod(self, name: str) -> None:
+        self._client.delete(self.path("Pod", name))
+
+    def read(self, kind: str, name: str) -> Object:
+        return self._client.request("GET", self.path(kind, name))
+
+    def nodes(self) -> list[Object]:
+        return self._client.collection(_client.NODES.path())
+
+    def pods(self, part: str, *, names: Iterable[str] = ()) -> dict[str, Object]:
+        """The pods that play a part, by name. Those in C(names) have to exist."""
+        listed = self._client.collection(self.path("Pod"), query={"labelSelector": f"{_objects.LABEL}={part}"})
+        found = {pod["metadata"]["name"]: pod for pod in listed}
+        if missing := sorted(set(names).difference(found)):
+            raise _client.KubernetesError(
+                f"The pod {missing[0]} of the test is gone. Another smoke test or a drain has deleted it, or a pod needed its room."
+            )
+        return found
+
+    def warnings(self) -> list[Object]:
+        return self._client.collection(self.path("Event"), query={"fieldSelector": "type=Warning"})
+
+    def dns_servers(self) -> list[tuple[str, str, int]]:
+        """Node, address and UDP port of each ready endpoint of the cluster's DNS."""
+        return [
+            (endpoint.get("nodeName") or endpoint["addresses"][0], endpoint["addresses"][0], port["port"])
+            for one in self._client.collection(DNS_ENDPOINTS, query={"labelSelector": "kubernetes.io/service-name=kube-dns"})
+            for port in one.get("ports") or []
+            if port.get("protocol") == "UDP"
+            for endpoint in one.get("endpoints") or []
+            if (endpoint.get("conditions") or {}).get("ready", True)
+        ]
+
+    def tests(self, resource: _client.Resource) -> dict[str, Object]:
+        """The namespaces or PriorityClasses of all smoke tests. An object needs both the label and the name, because it will be deleted."""
+        listed = self._client.collection(resource.path(), query={"labelSelector": f"{_objects.LABEL}=true"})
+        return {one["metadata"]["name"]: one for one in listed if one["metadata"]["name"].startswith(_objects.PREFIX)}
+
+    def remove(self, name: str, *, force: bool = False) -> None:
+        """Begin to remove the objects of a test. With C(force), the API does not wait for kubelets, which may be down."""
+        self._client.delete(PRIORITY_CLASSES.path(name=name))
+        if name not in self.tests(NAMESPACES):
+            return
+        try:
+            self._client.delete(NAMESPACES.path(name=name))
+        except _client.KubernetesError as error:
+            # A conflict means that it is already terminating.
+            if error.status != 409:
+                raise
+        # The controller manager would begin only after some seconds.
+        self._client.delete(_client.PODS.path(namespace=name), grace_period=0 if force else 1)

@@ -1,0 +1,79 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the checks of the smoke test, and what they return."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Iterable, Sequence
+
+CHECKS = {
+    "nodes": "Nodes are Ready",
+    "pods": "Pods start",
+    "logs": "Logs and exec",
+    "scheduler": "Scheduler",
+    "network": "Pod to pod",
+    "services": "Services",
+    "dns": "DNS",
+    "rolling_update": "Rolling update",
+    "cleanup": "Cleanup",
+}
+"""The title of each check, in the order of a run."""
+
+PASSED, FAILED, SKIPPED = "passed", "failed", "skipped"
+
+TCP, UDP, LARGE = "TCP", "UDP", "large TCP packets"
+"""Kinds of requests. A large one has an answer of several full packets, which a wrong MTU drops."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Finding:
+    """Something that does not work.
+
+    Attributes:
+        nodes: the nodes to look at. Empty if it concerns the whole cluster.
+        what: what was observed.
+        cause: the likely cause, and what to do.
+    """
+
+    nodes: tuple[str, ...]
+    what: str
+    cause: str
+
+
+@dataclasses.dataclass(frozen=True)
+class Outcome:
+    """The result of a check.
+
+    Attributes:
+        nodes: the nodes that the next checks use. A broken node is left out, so that it is reported once.
+        summary: what was tested, or why nothing was.
+        findings: what does not work.
+        skipped: whether nothing was tested.
+        changed: whether objects of an earlier test were removed.
+    """
+
+    nodes: Sequence[str]
+    summary: str
+    findings: Sequence[Finding] = ()
+    skipped: bool = False
+    changed: bool = False
+
+    @property
+    def state(self) -> str:
+        if self.findings:
+            return FAILED
+        return SKIPPED if self.skipped else PASSED
+
+
+def merged(findings: Iterable[Finding]) -> list[Finding]:
+    """One finding for all nodes with the same observation and cause."""
+    nodes: dict[tuple[str, str], set[str]] = {}
+    for finding in findings:
+        nodes.setdefault((finding.what, finding.cause), set()).update(finding.nodes)
+    return [Finding(tuple(sorted(names)), what, cause) for (what, cause), names in nodes.items()]
+
+
+def count(number: int, thing: str) -> str:
+    return f"{number} {thing}" + ("" if number == 1 else "s")

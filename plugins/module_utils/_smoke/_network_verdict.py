@@ -1,0 +1,164 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: which paths the smoke test tries, and which node is to blame if some fail."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Collection, Iterable, Mapping, Sequence
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import LARGE, TCP, UDP, Finding, merged
+
+PEERS = 9
+"""Number of other nodes that each client sends to. So the requests grow with the nodes, and not with their square."""
+
+NODE = (
+    "The node does not forward packets (net.ipv4.ip_forward, or the chain FORWARD of its firewall), its flanneld is down, or its pod subnet has "
+    "changed. The playbook site repairs what it manages. Then check that firewalls allow the traffic of flannel, which is UDP port 8472 for VXLAN."
+)
+BETWEEN = (
+    "A firewall between these hosts blocks the traffic of flannel, which is UDP port 8472 for VXLAN, or flanneld lacks a route. "
+    "See docs/reference/ports.md."
+)
+BRIDGE = "The firewall of the host drops packets on the bridge cni0. Check its chain FORWARD."
+MTU = "The MTU of the pods is too large for the network between the hosts. Compare the MTU of flannel.1 with what this network carries."
+PROTOCOL = "A firewall filters this protocol, or checksum offloading corrupts packets: try ethtool -K flannel.1 tx-checksum-ip-generic off."
+
+
+@dataclasses.dataclass(frozen=True)
+class Path:
+    """The way to a pod.
+
+    Attributes:
+        source: the node that sends.
+        target: the node of the pod.
+        from_host: whether the host itself sends, instead of a pod on it. Its packets are not forwarded there.
+    """
+
+    source: str
+    target: str
+    from_host: bool = False
+
+
+Results = Mapping[Path, Collection[str]]
+"""The kinds of requests that have failed on each path that was tried."""
+
+
+def paths(sources: Collection[str], targets: Sequence[str]) -> list[Path]:
+    """From the pod of each source to its own node, and to the next ones in a ring."""
+    return [
+        Path(source, targets[(index + step) % len(targets)])
+        for index, source in enumerate(targets)
+        if source in sources
+        for step in range(min(len(targets), PEERS + 1))
+    ]
+
+
+def network(results: Results) -> tuple[list[Finding], set[str]]:
+    """The findings, and the nodes that later checks must leave out. A node is blamed only if a path without it works."""
+    between = {path: kinds for path, kinds in results.items() if path.source != path.target}
+    findings, blamed = [], set()
+    if between and all(between.values()):
+        sources, blamed = {path.source for path in between}, {path.target for path in between}
+        what = f"no request from {show_hosts(sources)} reaches a pod on another node{_only(between.values())}"
+        findings.append(Finding(tuple(sorted(sources | blamed)), what, _cause(between.values(), f"{BETWEEN} Or: {NODE}")))
+    else:
+        for node, (what, failed) in _broken_nodes(between).items():
+            blamed.add(node)
+            findings.append(Finding((node,), what + _only(failed), _cause(failed, NODE)))
+    rest = {path: kinds for path, kinds in results.items() if kinds and not {path.source, path.target} & blamed}
+    for path, kinds in rest.items():
+        if path.source != path.target:
+            what = f"requests from {path.source} do not reach a pod on {path.target}{_only([kinds])}"
+            findings.append(Finding((path.source, path.target), what, _cause([kinds], BETWEEN)))
+        else:
+            findings.append(Finding((path.source,), f"requests do not reach a pod on the same node{_only([kinds])}", BRIDGE))
+    return merged(findings), blamed | {path.target for path in rest}
+
+
+def _broken_nodes(between: Results) -> dict[str, tuple[str, list[Collection[str]]]]:
+    """What each broken node does not do, and the failed kinds of each of its paths."""
+    reached = {path.target for path, kinds in between.items() if not kinds}
+    outgoing: dict[str, list[Collection[str]]] = {}
+    incoming: dict[str, list[Collection[str]]] = {}
+    # Hosts count only if no pod of theirs was asked: a host that does not forward still reaches other nodes itself.
+    asked = {path.source for path in between if not path.from_host}
+    for path, kinds in between.items():
+        if path.target in reached and not (path.from_host and path.source in asked):
+            outgoing.setdefault(path.source, []).append(kinds)
+    mute = {node: failed for node, failed in outgoing.items() if all(failed)}
+    for path, kinds in between.items():
+        if path.target not in reached and path.source not in mute:
+            incoming.setdefault(path.target, []).append(kinds)
+    return {
+        **{node: ("its pods do not reach other nodes", failed) for node, failed in mute.items()},
+        **{node: ("other nodes do not reach its pods", failed) for node, failed in incoming.items()},
+    }
+
+
+def _kinds(failed: Iterable[Collection[str]]) -> set[str]:
+    """Large packets use TCP, so they say nothing new if TCP fails."""
+    kinds = {kind for some in failed for kind in some}
+    return kinds - {LARGE} if TCP in kinds else kinds
+
+
+def _only(failed: Iterable[Collection[str]]) -> str:
+    kinds = _kinds(failed)
+    return "" if {TCP, UDP} <= kinds else f" with {' or '.join(sorted(kinds))}"
+
+
+def _cause(failed: Iterable[Collection[str]], otherwise: str) -> str:
+    kinds = _kinds(failed)
+    if kinds == {LARGE}:
+        return MTU
+    return otherwise if {TCP, UDP} <= kinds else PROTOCOL
+
+
+def services(*, any_node: Mapping[str, Collection[str]], same_node: Mapping[str, Collection[str]]) -> list[Finding]:
+    """What follows from the failed kinds of requests of each node, to a Service with endpoints on all nodes, and to one with a local endpoint."""
+    proxy = "kube-proxy is down there, or cannot write its rules. Read journalctl -u kube-proxy."
+    bridge = "Replies on the bridge bypass the rules of kube-proxy: net.bridge.bridge-nf-call-iptables is not 1. Run the playbook site."
+    findings = []
+    for node, kinds in any_node.items():
+        if kinds:
+            # With one node, every endpoint is local.
+            cause = proxy if len(any_node) > 1 else f"{proxy} Or: {bridge}"
+            findings.append(Finding((node,), f"its pods do not reach a Service{_only([kinds])}", cause))
+        elif same_node[node]:
+            findings.append(
+                Finding((node,), f"its pods do not reach a Service's endpoint on the same node{_only([same_node[node]])}", bridge)
+            )
+    return merged(findings)
+
+
+def dns(*, clients: Mapping[str, Mapping[str, str]], servers: Mapping[str, str]) -> list[Finding]:
+    """What follows from look-ups.
+
+    Args:
+        clients: for each node, the error of each protocol with which its pod does not resolve a Service.
+        servers: for each node with a ready DNS server, the error if this server is asked directly, or an empty text.
+    """
+    findings = [
+        Finding(
+            (node,),
+            f"the DNS server on this node does not resolve a new Service: {error}",
+            "The network of the node is broken, or CoreDNS does not reach the API. Read kubectl logs -n kube-system -l k8s-app=kube-dns.",
+        )
+        for node, error in servers.items()
+        if error
+    ]
+    if findings:
+        # Any client may have got the broken server, so their failures say nothing about their nodes.
+        return merged(findings)
+    if not servers:
+        cause = "No pod of CoreDNS is ready. See kubectl get pods -n kube-system -l k8s-app=kube-dns, and run the playbook site."
+    else:
+        cause = "The DNS servers work. Check clusterDNS of the kubelet, the Service kube-dns, and NetworkPolicies in kube-system."
+    findings = [
+        Finding((node,), f"its pods do not resolve a Service{_only([errors])}: {min(errors.values())}", cause)
+        for node, errors in clients.items()
+        if errors
+    ]
+    return merged(findings)

@@ -1,0 +1,231 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the objects that the smoke test creates.
+
+All pods run CoreDNS, because every node has its image or can pull it: with each container runtime and architecture, and without the Internet.
+A server answers a DNS query with its own name. A client also forwards queries, and the name in a query selects the target. So the answer to a query
+that is sent to a client proves the path from this pod to the target, over the protocol of the query.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import hashlib
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+PREFIX = "quorate-smoke-test-"
+LABEL = "quorate.io/smoke-test"
+"""Label of the namespace and of the PriorityClass. On a pod, its value is the part that the pod plays."""
+ENDPOINT = "quorate.io/endpoint"
+"""Label that makes a server an endpoint. Servers on a broken node do not get it, or Services would fail from all nodes."""
+HOSTNAME = "kubernetes.io/hostname"
+
+PROGRAM = "/coredns"
+ZONE = "smoke.test"
+PORT = 1053
+HEALTH_PORT = 8080
+SERVICE_PORT = 53
+
+SERVER, CLIENT, PLACEMENT = "server", "client", "placement"
+ANY_NODE, SAME_NODE, ROLLING = "any-node", "same-node", "rolling"
+"""Names of the Services. The Deployment is named like its Service."""
+
+# Below -10, so that the cluster autoscaler adds no node for a pod that has to stay Pending.
+PRIORITY = -1000
+# For kube-proxy to stop using a pod of the Deployment, before this pod stops.
+DRAIN_SECONDS = 5
+TOLERATE_ALL = ({"operator": "Exists"},)
+
+Object = dict[str, Any]
+
+
+def pod_name(part: str, node: str) -> str:
+    """Name of the server or client of a node. The name of a node may be too long for a label."""
+    return f"{part}-{hashlib.sha256(node.encode()).hexdigest()[:10]}"
+
+
+def question(target: str = "", *, large: bool = False) -> str:
+    """The DNS name that a client forwards to a target. Without a target, the pod answers itself."""
+    return ".".join(filter(None, ["large" if large else "small", target, ZONE]))
+
+
+def server_corefile(answer: str) -> str:
+    """Configuration of a pod that answers with this text."""
+    padding = " ".join(["x" * 250] * 16)
+    return f"""{ZONE}:{PORT} {{
+    health :{HEALTH_PORT}
+    template IN TXT {{
+        match ^large[.]
+        answer "{{{{ .Name }}}} 0 IN TXT {answer} {padding}"
+        fallthrough
+    }}
+    template IN TXT {{
+        answer "{{{{ .Name }}}} 0 IN TXT {answer}"
+    }}
+}}
+"""
+
+
+def client_corefile(answer: str, *, targets: Mapping[str, str], domain: str) -> str:
+    """Configuration of a pod that also forwards to targets, given as ADDRESS:PORT, and to the DNS server that its kubelet has set."""
+    upstreams = {**{f"{name}.{ZONE}": address for name, address in targets.items()}, domain: "/etc/resolv.conf"}
+    # Each query gets a new connection, so that a Service chooses its endpoint again. There are no health checks.
+    return server_corefile(answer) + "".join(
+        f"{zone}:{PORT} {{\n    forward . {upstream} {{\n        expire 1ns\n        max_fails 0\n    }}\n}}\n"
+        for zone, upstream in upstreams.items()
+    )
+
+
+def on_nodes(names: Iterable[str]) -> Object:
+    """Affinity to any of these nodes. A term may name only one."""
+    terms = [{"matchFields": [{"key": "metadata.name", "operator": "In", "values": [name]}]} for name in names]
+    return {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": terms}}}
+
+
+def on_hostname(value: str) -> Object:
+    """Affinity to the node with this label."""
+    terms = [{"matchExpressions": [{"key": HOSTNAME, "operator": "In", "values": [value]}]}]
+    return {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": terms}}}
+
+
+def beside_server(node: str) -> Object:
+    """The value of podAffinity or podAntiAffinity for the server of a node. It applies only to the namespace of the test."""
+    term = {"topologyKey": HOSTNAME, "labelSelector": {"matchLabels": {"name": pod_name(SERVER, node)}}}
+    return {"requiredDuringSchedulingIgnoredDuringExecution": [term]}
+
+
+@dataclasses.dataclass(frozen=True)
+class Objects:
+    """The objects of one run.
+
+    Attributes:
+        namespace: name of the namespace, and of the PriorityClass.
+        image: an image of CoreDNS.
+        lifetime: seconds after which pods without a controller end, in case the run is killed.
+    """
+
+    namespace: str
+    image: str
+    lifetime: int
+
+    def foundation(self) -> list[Object]:
+        """What has to exist before the first pod."""
+        labels = {LABEL: "true"}
+        return [
+            {
+                "apiVersion": "v1",
+                "kind": "Namespace",
+                "metadata": {"name": self.namespace, "labels": {**labels, "pod-security.kubernetes.io/enforce": "restricted"}},
+            },
+            {
+                "apiVersion": "scheduling.k8s.io/v1",
+                "kind": "PriorityClass",
+                "metadata": {"name": self.namespace, "labels": labels},
+                "value": PRIORITY,
+                "preemptionPolicy": "Never",
+            },
+            # The default one would need the controller manager, which a later check tests.
+            {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": self._metadata("smoke-test")},
+        ]
+
+    def services(self) -> list[Object]:
+        return [
+            self._service(ANY_NODE, selector={ENDPOINT: "true"}),
+            self._service(SAME_NODE, selector={ENDPOINT: "true"}, internalTrafficPolicy="Local"),
+            self._service(ROLLING, selector={LABEL: ROLLING}),
+        ]
+
+    def server(self, node: str) -> Object:
+        name = pod_name(SERVER, node)
+        return self._pod(name, part=SERVER, corefile=server_corefile(name), spec={"nodeName": node}, requests={})
+
+    def client(self, node: str, *, targets: Mapping[str, str], domain: str) -> Object:
+        name = pod_name(CLIENT, node)
+        corefile = client_corefile(name, targets=targets, domain=domain)
+        return self._pod(name, part=CLIENT, corefile=corefile, spec={"nodeName": node}, requests={})
+
+    def placement(self, name: str, *, spec: Mapping[str, Any], requests: Mapping[str, str]) -> Object:
+        """A pod for the scheduler."""
+        return self._pod(name, part=PLACEMENT, corefile=server_corefile(name), spec=spec, requests=requests)
+
+    def deployment(self, version: str, *, nodes: Sequence[str]) -> Object:
+        """Two pods on these nodes that answer with their version."""
+        spec = self._spec(requests={}, lifecycle={"preStop": {"sleep": {"seconds": DRAIN_SECONDS}}})
+        return {
+            "apiVersion": "apps/v1",
+            "kind": "Deployment",
+            "metadata": self._metadata(ROLLING),
+            "spec": {
+                "replicas": 2,
+                "selector": {"matchLabels": {LABEL: ROLLING}},
+                "strategy": {"type": "RollingUpdate", "rollingUpdate": {"maxSurge": 1, "maxUnavailable": 0}},
+                "template": {
+                    "metadata": {"labels": {LABEL: ROLLING}, "annotations": {"corefile": server_corefile(version)}},
+                    "spec": {**spec, "affinity": on_nodes(nodes), "terminationGracePeriodSeconds": DRAIN_SECONDS + 2},
+                },
+            },
+        }
+
+    def _metadata(self, name: str) -> Object:
+        return {"name": name, "namespace": self.namespace}
+
+    def _service(self, name: str, *, selector: Mapping[str, str], **spec: str) -> Object:
+        ports = [{"name": kind.lower(), "protocol": kind, "port": SERVICE_PORT, "targetPort": PORT} for kind in ("TCP", "UDP")]
+        return {
+            "apiVersion": "v1",
+            "kind": "Service",
+            "metadata": self._metadata(name),
+            "spec": {"selector": dict(selector), "ports": ports, **spec},
+        }
+
+    def _pod(self, name: str, *, part: str, corefile: str, spec: Mapping[str, Any], requests: Mapping[str, str]) -> Object:
+        return {
+            "apiVersion": "v1",
+            "kind": "Pod",
+            "metadata": {**self._metadata(name), "labels": {LABEL: part, "name": name}, "annotations": {"corefile": corefile}},
+            "spec": {
+                **self._spec(requests=requests),
+                "restartPolicy": "Never",
+                "activeDeadlineSeconds": self.lifetime,
+                "terminationGracePeriodSeconds": 1,
+                **spec,
+            },
+        }
+
+    def _spec(self, *, requests: Mapping[str, str], **container: Any) -> Object:
+        corefile = {"path": "Corefile", "fieldRef": {"fieldPath": "metadata.annotations['corefile']"}}
+        return {
+            "priorityClassName": self.namespace,
+            "serviceAccountName": "smoke-test",
+            "automountServiceAccountToken": False,
+            "enableServiceLinks": False,
+            "tolerations": list(TOLERATE_ALL),
+            "securityContext": {
+                "runAsNonRoot": True,
+                "runAsUser": 65532,
+                "runAsGroup": 65532,
+                "seccompProfile": {"type": "RuntimeDefault"},
+            },
+            "volumes": [{"name": "config", "downwardAPI": {"items": [corefile]}}],
+            "containers": [
+                {
+                    "name": "coredns",
+                    "image": self.image,
+                    "imagePullPolicy": "IfNotPresent",
+                    "args": ["-conf", "/etc/coredns/Corefile"],
+                    # Nothing is reserved, so the pods fit on a full node, and take no room from others.
+                    "resources": {"requests": {"memory": "0", **requests}, "limits": {"memory": "256Mi"}},
+                    "readinessProbe": {"tcpSocket": {"port": PORT}, "periodSeconds": 1, "timeoutSeconds": 5, "failureThreshold": 10},
+                    "securityContext": {
+                        "allowPrivilegeEscalation": False,
+                        "readOnlyRootFilesystem": True,
+                        # The program has this file capability, and the kernel does not run it without.
+                        "capabilities": {"drop": ["ALL"], "add": ["NET_BIND_SERVICE"]},
+                    },
+                    "volumeMounts": [{"name": "config", "mountPath": "/etc/coredns", "readOnly": True}],
+                    **container,
+                }
+            ],
+        }

@@ -1,0 +1,154 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: smoke_test
+short_description: Test a Kubernetes cluster with pods
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - Tests pods, logs and exec, the scheduler, the pod network, Services, DNS and a rolling update, in a namespace of its own.
+  - It runs on a master, prints each check and a report, and removes its objects and those of earlier tests.
+  - A failed check does not fail the task. See RV(passed).
+  - Needs the fact C(cluster_topology). It tests the nodes of the play, and the master that it runs on.
+extends_documentation_fragment:
+  - quorate.kubernetes._attributes
+  - quorate.kubernetes._attributes.action
+  - quorate.kubernetes._api
+  - quorate.kubernetes._internal
+attributes:
+  check_mode:
+    support: partial
+    details:
+      - It reads the nodes and looks for objects of earlier tests. The other checks need pods, and are skipped.
+  diff_mode:
+    support: none
+    details:
+      - It leaves no object whose difference could be shown. The report names the earlier tests that it removes.
+options:
+  image:
+    description:
+      - An image of CoreDNS, which all pods of the test run.
+    type: str
+    required: true
+  sample:
+    description:
+      - Largest number of nodes that get pods.
+    type: int
+    default: 10
+  cordoned:
+    description:
+      - Whether cordoned nodes get pods too.
+    type: bool
+    default: false
+  dns_required:
+    description:
+      - Whether it is a failure if the Service C(kube-dns) has no endpoints. If V(false), DNS is not tested then.
+    type: bool
+    default: true
+  wait_timeout:
+    description:
+      - Seconds to wait for pods. A request that fails is repeated for a sixth of this time.
+    type: float
+    default: 120
+  check:
+    description:
+      - The check of this execution. Set by the action plugin.
+    type: str
+    choices: [nodes, pods, logs, scheduler, network, services, dns, rolling_update, cleanup]
+  namespace:
+    description:
+      - Namespace of the test. Set by the action plugin.
+    type: str
+  nodes:
+    description:
+      - Names of the nodes that have passed the checks so far. Set by the action plugin.
+    type: list
+    elements: str
+  runner:
+    description:
+      - Name of the node that the module runs on. Set by the action plugin.
+    type: str
+  api_servers:
+    description:
+      - URL of each API server, by the name of its node. Set by the action plugin.
+    type: dict
+  domain:
+    description:
+      - DNS domain of the cluster. Set by the action plugin.
+    type: str
+"""
+
+EXAMPLES = r"""
+- name: Test the cluster
+  quorate.kubernetes.smoke_test:
+    image: "{{ cluster_topology.images.coredns.registry }}"
+  delegate_to: "{{ cluster_topology.masters | first }}"
+  run_once: true
+  register: tested
+  failed_when: not tested.passed
+"""
+
+RETURN = r"""
+passed:
+  description: Whether no check has failed.
+  returned: success
+  type: bool
+verdict:
+  description: The result in one sentence. Do not parse it.
+  returned: success
+  type: str
+checks:
+  description: The checks, in their order.
+  returned: success
+  type: list
+  elements: dict
+  contains:
+    name: {description: Name of the check, type: str, sample: network}
+    state: {description: "V(passed), V(failed) or V(skipped)", type: str}
+    summary: {description: "What was tested, or why nothing was", type: str}
+    findings:
+      description: What does not work. Each entry has C(nodes), C(what) and C(cause).
+      type: list
+      elements: dict
+"""
+
+import dataclasses
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _checks, _dns, _model
+
+ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
+    **_client.API_OPTIONS,
+    "image": {"type": "str", "required": True},
+    "sample": {"type": "int", "default": 10},
+    "cordoned": {"type": "bool", "default": False},
+    "dns_required": {"type": "bool", "default": True},
+    "wait_timeout": {"type": "float", "default": 120},
+    "check": {"type": "str", "choices": list(_model.CHECKS)},
+    "namespace": {"type": "str"},
+    "nodes": {"type": "list", "elements": "str"},
+    "runner": {"type": "str"},
+    "api_servers": {"type": "dict"},
+    "domain": {"type": "str"},
+}
+
+
+def main() -> None:
+    module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
+    settings = _checks.Settings(**{field.name: module.params[field.name] for field in dataclasses.fields(_checks.Settings)})
+    with module.failing_on(_client.KubernetesError):
+        context = _client.context_of(module.params)
+        checks = _checks.Checks(settings, connect=lambda server: _client.Client(server, context=context), ask=_dns.problem)
+        outcome = checks.run(module.params["check"], preview=module.check_mode)
+    module.exit_json(changed=outcome.changed, outcome=dataclasses.asdict(outcome))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,17 @@
+---
+- name: Test the cluster with pods, and remove them
+  quorate.kubernetes.smoke_test:
+    cordoned: "{{ smoke_test_cordoned }}"
+    dns_required: "{{ addons_coredns | default(omit) }}"
+    image: "{{ smoke_test_image }}"
+    pki_directory: "{{ smoke_test_pki_directory }}"
+    pki_passphrase: "{{ smoke_test_pki_passphrase }}"
+    sample: "{{ smoke_test_sample }}"
+    # The API server of this master may be down, so use the load balancer.
+    server: "{{ cluster_topology.api.local }}"
+    wait_timeout: "{{ smoke_test_timeout }}"
+  # The certificate of this task may change the whole cluster, so no worker gets it.
+  delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(lookup('quorate.kubernetes.plan', 'survey.masters')) }}"
+  # One test for the cluster.
+  run_once: true
+  register: smoke_test_result

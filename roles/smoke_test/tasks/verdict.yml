@@ -1,0 +1,8 @@
+---
+- name: Fail if a check has failed
+  ansible.builtin.assert:
+    that: __smoke_test_result.passed
+    fail_msg: "{{ __smoke_test_result.verdict }}"
+    quiet: true
+  # One verdict for the cluster.
+  run_once: true

@@ -1,0 +1,19 @@
+"""The arguments that the action smoke_test takes from the topology."""
+
+from __future__ import annotations
+
+from ansible_collections.quorate.kubernetes.plugins.action import smoke_test
+
+TOPOLOGY = {
+    "hosts": {host: {"name": host.lower().replace("_", "-")} for host in ("Master_1", "Worker_1", "Worker_2", "Etcd_1")},
+    "nodes": ["Master_1", "Worker_1", "Worker_2"],
+    "api": {"servers": {"Master_1": "https://192.0.2.1:6443"}},
+    "domain": "cluster.local",
+}
+
+
+def test_nodes_of_the_limit_and_the_master_are_tested_by_their_node_names() -> None:
+    arguments = smoke_test.cluster_arguments(TOPOLOGY, master="Master_1", hosts=["Worker_2", "Etcd_1"])
+    assert arguments["nodes"] == ["master-1", "worker-2"]
+    assert arguments["runner"] == "master-1"
+    assert arguments["api_servers"] == {"master-1": "https://192.0.2.1:6443"}
