@@ -14,11 +14,15 @@ import fcntl
 import getpass
 import json
 import os
+import subprocess
 import time
 from collections.abc import Iterator
 from pathlib import Path
 
 NAME = ".quorate-run"
+PROC = Path("/proc")
+UNKNOWN = "unknown"
+"""The start time of a process that exists, if the system does not show it."""
 
 
 def acquire(folder: Path, *, process: int) -> str:
@@ -36,8 +40,8 @@ def _take(folder: Path, *, process: int) -> str:
         holder = json.loads(path.read_text("utf-8"))
     except (OSError, ValueError):
         holder = {}
-    pid = holder.get("process", 0)
-    if pid and pid != process and _started(pid) == holder.get("started"):
+    pid = holder.get("process") if isinstance(holder, dict) else None
+    if isinstance(pid, int) and pid > 0 and pid != process and _still_runs(pid, started=holder.get("started")):
         return (
             f"Another run is at work on {folder}: process {pid} of {holder.get('user')} on this machine, since {holder.get('since')} "
             f"({path}). Wait for it, or end it, and run again. Nothing was changed."
@@ -45,7 +49,7 @@ def _take(folder: Path, *, process: int) -> str:
     now = {
         "process": process,
         "started": _started(process),
-        "user": getpass.getuser(),
+        "user": _user(),
         "since": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
     }
     try:
@@ -73,12 +77,41 @@ def _exclusive(folder: Path) -> Iterator[None]:
         os.close(descriptor)
 
 
-def _started(process: int) -> str:
-    """Start time of a process, in clock ticks since boot. Empty if there is no such process."""
+def _user() -> str:
     try:
-        return Path(f"/proc/{process}/stat").read_text("utf-8").rpartition(")")[2].split()[19]
-    except (OSError, IndexError):
+        return getpass.getuser()
+    except (KeyError, OSError):
+        return f"user {os.getuid()}"  # a container may run with a user that has no name
+
+
+def _still_runs(process: int, *, started: object) -> bool:
+    """Whether a process is the one that took the lock. Without start times, any process with its ID counts."""
+    now = _started(process)
+    return bool(now) and (now == started or UNKNOWN in (now, started))
+
+
+def _started(process: int) -> str:
+    """Start time of a process, in a form that is only compared. Empty if there is no such process."""
+    try:
+        os.kill(process, 0)
+    except (ProcessLookupError, OverflowError):
         return ""
+    except PermissionError:
+        pass  # it belongs to another user
+    try:
+        return (PROC / f"{process}/stat").read_text("utf-8").rpartition(")")[2].split()[19]
+    except (OSError, IndexError):
+        return _started_by_ps(process) or UNKNOWN
+
+
+def _started_by_ps(process: int) -> str:
+    """For systems without /proc, such as macOS. Language and time zone are fixed, so that all users get the same text."""
+    environment = {**os.environ, "LC_ALL": "C", "TZ": "UTC"}
+    try:
+        done = subprocess.run(["ps", "-o", "lstart=", "-p", str(process)], env=environment, capture_output=True, text=True, check=False)
+    except OSError:
+        return ""
+    return done.stdout.strip()
 
 
 def this_run() -> int:

@@ -32,8 +32,9 @@ def test_other_process_with_the_same_pid_is_not_the_holder(tmp_path: Path) -> No
     assert _run_lock.acquire(tmp_path, process=os.getpid()) == ""
 
 
-def test_damaged_lock_is_ignored(tmp_path: Path) -> None:
-    (tmp_path / _run_lock.NAME).write_text("{")
+@pytest.mark.parametrize("content", ["{", "[]", '{"process": "one"}', '{"process": -1, "started": "unknown"}'])
+def test_damaged_lock_is_ignored(tmp_path: Path, content: str) -> None:
+    (tmp_path / _run_lock.NAME).write_text(content)
     assert _run_lock.acquire(tmp_path, process=os.getpid()) == ""
 
 
@@ -50,3 +51,29 @@ def test_one_of_two_simultaneous_runs_is_refused(tmp_path: Path, monkeypatch: py
     with ThreadPoolExecutor() as pool:
         words = list(pool.map(lambda process: _run_lock.acquire(tmp_path, process=process), [101, 102]))
     assert sorted(bool(word) for word in words) == [False, True]
+
+
+@pytest.mark.parametrize("program", ['echo "Sat Nov 21 12:00:00 2026 $TZ $LC_ALL"', None], ids=["with ps", "without ps"])
+def test_lock_ends_with_its_process_without_proc(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, program: str | None) -> None:
+    with subprocess.Popen(["cat"], stdin=subprocess.PIPE, stdout=subprocess.DEVNULL) as first:
+        without_proc(tmp_path, monkeypatch, ps=program)
+        assert _run_lock.acquire(tmp_path, process=first.pid) == ""
+        monkeypatch.setenv("TZ", "Asia/Tokyo")
+        assert f"process {first.pid} of " in _run_lock.acquire(tmp_path, process=os.getpid())
+        first.kill()
+    assert _run_lock.acquire(tmp_path, process=os.getpid()) == ""
+
+
+@pytest.mark.parametrize("started", ["Fri Nov 20 12:00:00 2026", ""], ids=["another start", "lock of an earlier version"])
+def test_reused_pid_is_not_the_holder_without_proc(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, started: str) -> None:
+    without_proc(tmp_path, monkeypatch, ps="echo Sat Nov 21 12:00:00 2026")
+    (tmp_path / _run_lock.NAME).write_text(json.dumps({"process": os.getppid(), "started": started}))
+    assert _run_lock.acquire(tmp_path, process=os.getpid()) == ""
+
+
+def without_proc(folder: Path, monkeypatch: pytest.MonkeyPatch, *, ps: str | None) -> None:
+    monkeypatch.setattr(_run_lock, "PROC", folder / "proc")
+    monkeypatch.setenv("PATH", str(folder))
+    if ps:
+        (folder / "ps").write_text(f"#!/bin/sh\n{ps}\n")
+        (folder / "ps").chmod(0o755)
