@@ -162,6 +162,8 @@
       ansible.builtin.import_role:
         name: quorate.kubernetes.etcd
         tasks_from: join
+      vars:
+        __etcd_heals: true
 
     - name: Install the snapshot timer
       ansible.builtin.import_role:
@@ -185,6 +187,8 @@
       ansible.builtin.import_role:
         name: quorate.kubernetes.masters
         tasks_from: restart_api_server
+      # An interrupted run may have restarted it.
+      when: "'kube-apiserver' in masters_plan.actions"
 
 - name: Check that the run has done its plan
   import_playbook: stages/verify.yml

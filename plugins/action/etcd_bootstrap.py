@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 from collections.abc import Mapping
+from pathlib import PurePosixPath
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _observation
@@ -36,7 +37,8 @@ def decisions(
 
 def _seen(observed: Mapping[str, Any], data: str) -> _bootstrap_plan.Observation:
     bootstrap = _bootstrap_plan.parse_bootstrap((observed["contents"] or {}).get(BOOTSTRAP) or "")
-    unit = (observed["components"].get("etcd") or {}).get("unit") or {}
+    component = observed["components"].get("etcd") or {}
+    unit, directories = component.get("unit") or {}, tuple(component.get("directories") or ())
     member = observed.get("etcd") or {}
     return dataclasses.replace(
         bootstrap,
@@ -45,6 +47,7 @@ def _seen(observed: Mapping[str, Any], data: str) -> _bootstrap_plan.Observation
         started=unit.get("active") == "active",
         cluster_id=member.get("cluster") or "",
         quorum=bool(member.get("quorum")),
+        installed_in=() if any(PurePosixPath(data).is_relative_to(path) for path in directories) else directories,
     )
 
 

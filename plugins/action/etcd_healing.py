@@ -34,7 +34,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "remember": {"type": "bool", "default": False},
     "replaced": {"type": "dict", "default": {}},
     "spares": {"type": "list", "elements": "str", "default": []},
-    "state": {"type": "str", "choices": ["decided", "begun", "cancelled", "forgotten"], "default": "decided"},
+    "state": {"type": "str", "choices": ["decided", "begun", "finished", "cancelled", "forgotten"], "default": "decided"},
     "version": {"type": "str", "default": ""},
     "views": {"type": "dict", "default": {}},
 }
@@ -81,7 +81,13 @@ class ActionModule(ActionBase):
         deprecated = _options.Healing.read(self._task.args)
         arguments = _arguments.validated(self, ARGUMENT_SPEC)
         watch = Watch(arguments["directory"], now=time.time())
-        states = {"decided": self._decide, "begun": self._begin, "cancelled": self._cancel, "forgotten": self._cancel}
+        states = {
+            "decided": self._decide,
+            "begun": self._begin,
+            "finished": self._finish,
+            "cancelled": self._cancel,
+            "forgotten": self._cancel,
+        }
         try:
             found = states[arguments["state"]](watch, arguments)
         except (_local.LocalError, _record.RecordError) as error:
@@ -115,7 +121,14 @@ class ActionModule(ActionBase):
         # A host whose etcd is down can still be reachable, such as a spare that is joining.
         unreachable = sorted(name for name, answer in arguments["views"].items() if "reachable" not in (answer or {}))
         voters = sorted(name for name, one in seen.entries.items() if one.voter)
-        return {"plan": [], "decision": dataclasses.asdict(decision), "unreachable_members": unreachable, "voters": voters}
+        promoted = _healing_plan.promoted(seen, memory=memory, replaced=arguments["replaced"])
+        return {
+            "plan": [],
+            "decision": dataclasses.asdict(decision),
+            "unreachable_members": unreachable,
+            "voters": voters,
+            "promoted": sorted(spare for member, spare in promoted.items() if member in decision.members),
+        }
 
     def _cancel(self, watch: Watch, arguments: dict[str, Any]) -> dict[str, Any]:
         """Remove replacements from the record whose old members are running again. Decide again first, because a replacement may just have ended."""
@@ -137,8 +150,16 @@ class ActionModule(ActionBase):
         ]
         if not self._task.check_mode:
             memory = watch.memory()
-            watch.keep(dataclasses.replace(memory, attempts=(*memory.attempts, watch.now)))
+            unfinished = tuple(sorted({*memory.unfinished, *arguments["spares"]}))
+            watch.keep(dataclasses.replace(memory, attempts=(*memory.attempts, watch.now), unfinished=unfinished))
             if new:
                 watch.write_record([*record, *new])
         known = _replacement.Effective(members=tuple(arguments["members"]), spares=(), replaced=arguments["replaced"])
         return {"plan": [f"record: {one}" for one in new], "advice": _replacement.advice(known, own_group=arguments["own_group"])}
+
+    def _finish(self, watch: Watch, arguments: dict[str, Any]) -> dict[str, Any]:
+        memory = watch.memory()
+        done = [name for name in memory.unfinished if name in arguments["spares"]]
+        if done and not self._task.check_mode:
+            watch.keep(dataclasses.replace(memory, unfinished=tuple(name for name in memory.unfinished if name not in done)))
+        return {"plan": [f"record that the replacement by {name} is finished" for name in done]}

@@ -75,6 +75,7 @@ options:
   spares:
     description:
       - Names of the available spares, as in the topology.
+      - With O(state=begun) and O(state=finished), the spares that join in this run.
     type: list
     elements: str
     default: []
@@ -82,12 +83,13 @@ options:
     description:
       - V(decided) returns a decision.
       - V(begun) records that the members are being replaced. Call it before the first change, so that an interrupted replacement can be resumed.
+      - V(finished) records that all steps are done. Until then V(decided) returns V(heal), also if the spare already votes.
       - V(cancelled) decides again, and removes replacements from the record whose old members are running again.
-      - V(begun) and V(cancelled) write files. First take the lock of the inventory with M(quorate.kubernetes.topology).
+      - V(begun), V(finished) and V(cancelled) write files. First take the lock of the inventory with M(quorate.kubernetes.topology).
       - Before V(cancelled), query the members after you have the lock. Otherwise the record of a replacement that is still running could be lost.
       - V(forgotten) is the deprecated name of V(cancelled).
     type: str
-    choices: [decided, begun, cancelled, forgotten]
+    choices: [decided, begun, finished, cancelled, forgotten]
     default: decided
   version:
     description:
@@ -143,6 +145,11 @@ silent:
   elements: str
 voters:
   description: Names of the voters.
+  returned: with O(state=decided) and O(state=cancelled)
+  type: list
+  elements: str
+promoted:
+  description: Spares among RV(voters) whose replacement was interrupted after their promotion, and is finished now.
   returned: with O(state=decided) and O(state=cancelled)
   type: list
   elements: str

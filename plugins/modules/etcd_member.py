@@ -24,6 +24,13 @@ extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._etcd
 options:
+  assume_healthy:
+    description:
+      - Names of the members that earlier tasks have started, joined or restarted. It has an effect only in check mode, where they have not.
+      - The module does not wait for these members, and counts them as healthy voters.
+    type: list
+    elements: str
+    default: []
   clear:
     description:
       - With O(state=absent), also stop O(unit) and back up its data after the removal. Run the task on the host of the member.
@@ -69,6 +76,12 @@ options:
     description:
       - With O(state=learner), names of the dead members that this host replaces. They are removed from the member list first.
       - If one of them responds, the module fails and changes nothing.
+    type: list
+    elements: str
+    default: []
+  spares:
+    description:
+      - With O(state=learner), names of the hosts that count as unused spares. No further member is added while one of them is a voter.
     type: list
     elements: str
     default: []
@@ -153,6 +166,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _f
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,
+    "assume_healthy": {"type": "list", "elements": "str", "default": []},
     "clear": {"type": "bool", "default": False},
     "data_directory": {"type": "path", "default": "/var/lib/etcd"},
     "force": {"type": "bool", "default": False},
@@ -161,6 +175,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "name": {"type": "str", "required": True},
     "peer_urls": {"type": "list", "elements": "str", "default": []},
     "replaces": {"type": "list", "elements": "str", "default": []},
+    "spares": {"type": "list", "elements": "str", "default": []},
     "state": {"type": "str", "choices": ["learner", "present", "absent"], "default": "present"},
     "timeout": {"type": "float", "default": 120},
     "unit": {"type": "str", "default": "etcd.service"},
@@ -177,11 +192,20 @@ SETTLED_SECONDS = 5.0
 class EtcdMember:
     """One member of an etcd cluster, or a host that will become one."""
 
-    def __init__(self, params: dict[str, Any]) -> None:
+    def __init__(self, params: dict[str, Any], *, check_mode: bool = False) -> None:
         self._params = params
+        self._assumed: list[str] = params["assume_healthy"] if check_mode else []
         self._client = _client.EtcdClient(_client.Connection.of(params))
         self.cluster: Optional[_model.Cluster] = None
         self.moved_to: Optional[str] = None
+
+    def needs_earlier_tasks(self) -> bool:
+        """Whether the cluster can give no plan, because check mode has not started its members or has not added this one."""
+        if not self._assumed:
+            return False
+        if not self._client.reachable():
+            return True
+        return self._params["name"] in self._assumed and not _member_plan.entries_of(self._client.cluster(), self._params["name"], ())
 
     def plan(self) -> list[_member_plan.MemberStep]:
         """Plan the steps from the current state of the cluster. Wait until they are safe."""
@@ -211,13 +235,16 @@ class EtcdMember:
             return _member_plan.leave(cluster, name, peers, force=params["force"], cleared=cleared)
         if params["state"] == "present":
             return _member_plan.promote(cluster, name, peers)
-        return _member_plan.join(cluster, self._host(), wanted=params["members"], replaces=params["replaces"])
+        cluster = _member_plan.assuming_healthy(cluster, self._assumed)
+        return _member_plan.join(cluster, self._host(), wanted=params["members"], replaces=params["replaces"], spares=params["spares"])
 
     def _host(self) -> _member_plan.Host:
         params, unit = self._params, self._params["unit"]
-        running = bool(unit) and not _units.unit_states([unit])[unit].ended
+        state = _units.unit_states([unit])[unit] if unit else None
+        running = state is not None and not state.ended
+        in_use = _client.data_in_use(state.pid) if state and state.pid else _member_plan.Data()
         data = _client.data_of(params["data_directory"], log=params["log_directory"])
-        return _member_plan.Host(params["name"], tuple(params["peer_urls"]), data=data, running=running)
+        return _member_plan.Host(params["name"], tuple(params["peer_urls"]), data=data, running=running, in_use=in_use)
 
     def apply_all(self) -> list[str]:
         """Apply the first step of the plan, then plan again, until no step is left. Return the steps that were done."""
@@ -322,7 +349,7 @@ def _members_diff(before: Optional[_model.Cluster], after: Optional[_model.Clust
 
 
 def predict(module: _module.HostModule) -> None:
-    """Exit with the expected result for a fresh host in check mode."""
+    """Exit with the expected result in check mode, if the cluster cannot be asked."""
     params = module.params
     plan = _member_plan.check_mode_steps(params["name"], learner=params["state"] == "learner", replaces=params["replaces"])
     module.exit_json(changed=True, plan=plan, initial_cluster="", cluster={}, diff=_diff.of_plan(plan))
@@ -330,15 +357,16 @@ def predict(module: _module.HostModule) -> None:
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True, required_if=[("state", "learner", ["peer_urls"])])
-    if module.check_mode and module.params["state"] != "absent" and not os.path.exists(module.params["certificate"]):
-        predict(module)
-    member = EtcdMember(module.params)
+    member = EtcdMember(module.params, check_mode=module.check_mode)
     with module.failing_on(
         _model.EtcdError,
         _member_plan.Refused,
         _host.HostError,
         prefix=f"Making {module.params['name']} {module.params['state']} in etcd failed",
     ):
+        previews_join = module.check_mode and module.params["state"] != "absent"
+        if previews_join and (not os.path.exists(module.params["certificate"]) or member.needs_earlier_tasks()):
+            predict(module)
         steps = member.plan()
         before = member.cluster
         plan = [str(step) for step in steps] if module.check_mode else member.apply_all() if steps else []

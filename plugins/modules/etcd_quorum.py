@@ -42,6 +42,13 @@ options:
     type: list
     elements: str
     default: []
+  assume_healthy:
+    description:
+      - Names of the members that earlier tasks have started, joined or restarted. It has an effect only in check mode, where they have not.
+      - The module does not wait for these members, and counts them as healthy voters.
+    type: list
+    elements: str
+    default: []
   downtime:
     description:
       - Accept that a cluster with up to this number of voters, V(1) or V(2), is down during the restart.
@@ -157,6 +164,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,
     "action": {"type": "str", "required": True, "choices": ["restart", "remove", "add", "confirm"]},
     "also_leaving": {"type": "list", "elements": "str", "default": []},
+    "assume_healthy": {"type": "list", "elements": "str", "default": []},
     "downtime": {"type": "int", "default": 0},
     "force": {"type": "bool", "default": False},
     "transfer_leadership": {
@@ -179,6 +187,7 @@ class EtcdQuorum:
     def __init__(self, params: dict[str, Any], *, check_mode: bool = False) -> None:
         self._params = params
         self._check_mode = check_mode
+        self._assumed: list[str] = params["assume_healthy"] if check_mode else []
         self._client = _client.EtcdClient(_client.Connection.of(params))
         self._cluster: Optional[_model.Cluster] = None
 
@@ -209,12 +218,16 @@ class EtcdQuorum:
             return {"allowed": True, "explanation": f"{name} may be started: {unit} does not run on this host, so nothing is stopped."}
         if unit and self._check_mode and self._params["action"] == _quorum.CONFIRM and not self._runs(unit):
             return {"allowed": True, "explanation": f"In check mode {unit} was not started on this host, so there is nothing to confirm."}
+        if name in self._assumed and self._params["action"] == _quorum.CONFIRM:
+            return {"allowed": True, "explanation": f"In check mode {name} was not started or restarted, so there is nothing to confirm."}
+        if self._assumed and not self._client.reachable():
+            return {"allowed": True, "explanation": f"In check mode {', '.join(self._assumed)} was not started, so etcd cannot be asked."}
         self._cluster = None
         try:
             self._cluster = cluster = self._client.cluster()
         except _model.EtcdError as error:
             return {"allowed": False, "explanation": f"{self._params['action']} of {name} is not allowed: {error}"}
-        decision = self._decide(cluster)
+        decision = self._decide(_member_plan.assuming_healthy(cluster, self._assumed))
         leader = cluster.leader
         return {
             "allowed": decision.allowed,

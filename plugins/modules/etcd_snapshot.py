@@ -299,6 +299,7 @@ class EtcdSnapshot:
     def restore(self, wanted: dict[str, Any]) -> None:
         params, directory = self._params, self.directory
         self._refuse_if_running()
+        self.refuse_a_fixed_member()
         new, member = os.path.join(directory, ".restoring"), os.path.join(directory, "member")
         _files.make_directory(directory, mode="0700", owner=params["owner"], group=params["group"])
         self.refuse_without_room()
@@ -322,6 +323,14 @@ class EtcdSnapshot:
         if unit and not _units.unit_states([unit])[unit].ended:
             raise _snapshot_plan.SnapshotError(
                 f"{unit} runs on this host. Stop it here and on all members, and all API servers, before restoring."
+            )
+
+    def refuse_a_fixed_member(self) -> None:
+        """Raise an error if the restored data cannot take the place of the former data with one rename."""
+        member = os.path.join(self.directory, "member")
+        if _files.leads_elsewhere(member):
+            raise _snapshot_plan.SnapshotError(
+                f"{member} is a link or a mount point, and a restore has to rename it. Link or mount that disk at {self.directory} instead."
             )
 
     def refuse_without_room(self) -> None:
@@ -353,6 +362,7 @@ def run(module: _module.HostModule, snapshot: EtcdSnapshot) -> tuple[bool, str]:
         snapshot.facts = snapshot.verify(snapshot.path)
         snapshot.refuse_a_newer_version()
         if module.params["data_directory"]:
+            snapshot.refuse_a_fixed_member()
             snapshot.refuse_without_room()
         return False, ""
     if state == "present":

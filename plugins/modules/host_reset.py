@@ -148,9 +148,9 @@ class HostReset:
         elif verb == "reload":
             self._reload()
         elif verb == "clear":
-            _reset_apply.clear(target, _reset_observe.names_in(target))
+            _reset_apply.clear(target, _files.names_in(target))
         elif verb == "delete":
-            _reset_apply.clear(target, _reset_observe.data_in(target))
+            _reset_apply.clear(target, _files.data_in(target))
         elif verb == "back up":
             self.backed_up[target] = _reset_apply.back_up_data(target)
         elif verb == "remove records in":

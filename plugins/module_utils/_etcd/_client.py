@@ -30,7 +30,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model im
     parse_members,
     parse_statuses,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _http
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http
 
 # Options of every module for etcd; plugins/doc_fragments/_etcd.py documents them.
 ETCD_ARGUMENTS: dict[str, Any] = {
@@ -280,8 +280,15 @@ def data_of(directory: str, *, log: Optional[str] = None) -> _member_plan.Data:
     if files:
         return _member_plan.Data(filled=True)
     # A directory without a log belongs to no member. etcd creates the database before it finds out that it cannot join.
-    left = os.path.isdir(member) and bool(os.listdir(member))
-    return _member_plan.Data(filled=left, logged=False)
+    return _member_plan.Data(filled=bool(_files.data_in(member)), logged=False)
+
+
+def data_in_use(pid: int) -> _member_plan.Data:
+    """The data in the directories that a process of etcd was started with. They may differ from those in the inventory."""
+    words = (_files.read_file(f"/proc/{pid}/cmdline") or b"").decode("utf-8", "replace").split("\0")
+    flags = {name: value for name, _equals, value in (word.partition("=") for word in words)}
+    directory = flags.get("--data-dir")
+    return data_of(directory, log=flags.get("--wal-dir")) if directory else _member_plan.Data()
 
 
 def state(connection: Connection) -> dict[str, Any]:

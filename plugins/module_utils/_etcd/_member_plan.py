@@ -13,7 +13,7 @@ from collections.abc import Collection, Sequence
 from typing import Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import Cluster, Member
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import Cluster, Health, Member
 
 STOP, BACK_UP, REMOVE, ADD, PROMOTE, UPDATE, MOVE_LEADER = "stop", "back_up", "remove", "add", "promote", "update", "move_leader"
 
@@ -55,12 +55,14 @@ class Host:
         peers: its peer URLs.
         data: what its data directory holds.
         running: whether its unit runs.
+        in_use: what the data directory of its running process holds.
     """
 
     name: str
     peers: tuple[str, ...]
     data: Data = Data()
     running: bool = False
+    in_use: Data = Data()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -85,7 +87,9 @@ def member_of(cluster: Cluster, host: Host) -> Optional[Member]:
     return next((member for member in entries_of(cluster, host.name, host.peers) if _is_own(cluster, member, host)), None)
 
 
-def join(cluster: Cluster, host: Host, *, wanted: Optional[Collection[str]] = None, replaces: Collection[str] = ()) -> list[MemberStep]:
+def join(
+    cluster: Cluster, host: Host, *, wanted: Optional[Collection[str]] = None, replaces: Collection[str] = (), spares: Collection[str] = ()
+) -> list[MemberStep]:
     """Plan how this host becomes a learner. There is nothing to add if it is a member already.
 
     Args:
@@ -93,9 +97,12 @@ def join(cluster: Cluster, host: Host, *, wanted: Optional[Collection[str]] = No
         host: the host that joins. Its data decides which entry of the member list is its own.
         wanted: names of all members that the cluster should have. Learners with other names are removed. None keeps all.
         replaces: names of dead members to remove first, since etcd adds no member while one is down.
+        spares: names of hosts that count as unused spares.
     """
     entry = member_of(cluster, host)
     if entry is None:
+        _refuse_other_directory(cluster, host)
+        _refuse_voting_spares(cluster, host, spares)
         dead = _remove_dead(cluster, replaces)
         if dead:
             return dead + join(_without(cluster, dead), host, wanted=wanted)
@@ -142,6 +149,16 @@ def check_mode_steps(name: str, *, learner: bool, replaces: Collection[str] = ()
     if not learner:
         return [f"Promote {name} when it has caught up with the leader."]
     return [*(f"Remove the member {removed}, if it is still dead." for removed in replaces), f"Add {name} as a learner."]
+
+
+def assuming_healthy(cluster: Cluster, names: Collection[str]) -> Cluster:
+    """The cluster with these hosts as healthy voters. For check mode, which has not started or joined them."""
+    missing = sorted(set(names) - {member.name for member in cluster.members})
+    # Real IDs are never negative.
+    listed = [*cluster.members, *(Member(-number, name, ()) for number, name in enumerate(missing, 1))]
+    members = tuple(dataclasses.replace(member, learner=False) if member.name in names else member for member in listed)
+    healthy = {one.identity: Health(live=True, ready=True, status=cluster.of(one).status) for one in members if one.name in names}
+    return dataclasses.replace(cluster, members=members, health={**cluster.health, **healthy})
 
 
 def leave(
@@ -207,6 +224,25 @@ def _is_own(cluster: Cluster, member: Member, host: Host) -> bool:
 def _is_unstarted(member: Member, host: Host) -> bool:
     """Whether this entry was added for the host, and has not been started yet. It has to be a learner: a voter without data has lost it."""
     return member.learner and not member.clients and not host.data.filled and set(member.peers) == set(host.peers)
+
+
+def _refuse_other_directory(cluster: Cluster, host: Host) -> None:
+    """A member whose process still has its data has lost nothing, whatever the data directory of the inventory holds."""
+    if any(host.in_use.belongs_to(cluster, member) for member in cluster.members):
+        raise Refused(
+            f"The member on {host.name} runs with its data, but in other directories than those in the inventory. It was not changed. "
+            "Set etcd_data_directory and etcd_log_directory back to what 'systemctl cat etcd' shows on this host."
+        )
+
+
+def _refuse_voting_spares(cluster: Cluster, host: Host, spares: Collection[str]) -> None:
+    """A spare that votes has replaced a member, and the record of that is missing. The replaced host must not join beside it."""
+    voting = [member.name for member in cluster.voters() if member.name in spares]
+    if voting and not entries_of(cluster, host.name, host.peers):
+        raise Refused(
+            f"{host.name} was not added, because {', '.join(voting)} is a member of etcd, but an unused spare in the inventory. Bring back the current "
+            "etcd_replaced.txt beside the inventory. Or move that spare to the group etcd, and take the member that it has replaced out."
+        )
 
 
 def _remove_lost(cluster: Cluster, host: Host, entry: Member) -> list[MemberStep]:

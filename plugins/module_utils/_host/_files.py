@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import errno
 import fcntl
 import glob
 import hashlib
@@ -242,6 +243,11 @@ def directory_state(path: str) -> tuple[str, str, str] | None:
 
 def make_directory(path: str, *, mode: str = "0755", owner: str = "root", group: str = "root") -> None:
     """Create a directory, or set mode and owner of an existing one. Missing parents are created with mode 0755, owned by root."""
+    # Creating the target could put the data on the system disk, while the disk that the link means is not mounted.
+    if os.path.islink(path) and not os.path.exists(path):
+        raise _host.HostError(
+            f"{path} is a link to {os.readlink(path)}, which does not exist. Mount its disk, or create it, and run again."
+        )
     try:
         parent = os.path.dirname(path)
         if not os.path.isdir(parent):
@@ -278,32 +284,66 @@ def remove_old_files(directory: str, pattern: str, *, seconds: float) -> None:
                 os.unlink(path)
 
 
+def names_in(path: str) -> list[str]:
+    """Names in a directory; empty if it does not exist. C(lost+found) belongs to the file system, and is left out."""
+    try:
+        return sorted(name for name in os.listdir(path) if name != "lost+found")
+    except (FileNotFoundError, NotADirectoryError):
+        return []
+
+
+def data_in(path: str) -> list[str]:
+    """Names in a directory, without the backup copies that L(back_up) has made inside it."""
+    return [name for name in names_in(path) if not name.startswith(f"{os.path.basename(path)}.backup-")]
+
+
+def leads_elsewhere(path: str) -> bool:
+    """Whether a directory is a link or a mount point. It has to stay, or the next data would be on another disk."""
+    return os.path.isdir(path) and (os.path.islink(path) or os.path.ismount(path))
+
+
 def back_up(path: str) -> str | None:
     """Rename a file or directory to a backup copy in the same folder. Returns the new path; None if there was nothing to rename.
 
+    A link to a directory and a mount point stay, and their content is moved to a folder inside them.
     The collection never deletes backup copies: only the user knows when they are no longer needed.
     """
     if not os.path.lexists(path):
         return None
-    prefix = os.path.basename(path) + ".backup-"
-    # A mount point cannot be renamed, so its entries are moved to a folder inside it.
-    folder = path if os.path.ismount(path) else os.path.dirname(path)
-    target = first = os.path.join(folder, prefix + time.strftime("%Y%m%dT%H%M%SZ", time.gmtime()))
+    try:
+        return _back_up_content(path) if leads_elsewhere(path) else _back_up_beside(path)
+    except OSError as error:
+        raise _host.HostError(f"Renaming {path} to a backup copy failed: {error.strerror}. Nothing was deleted.") from error
+
+
+def _back_up_beside(path: str) -> str:
+    target = _backup_path(path, folder=os.path.dirname(path))
+    try:
+        os.rename(path, target)
+    except OSError as error:
+        # A bind mount within one file system does not look like a mount point, but cannot be renamed either.
+        if error.errno != errno.EBUSY:
+            raise
+        return _back_up_content(path)
+    sync_directory(os.path.dirname(path))
+    return target
+
+
+def _back_up_content(path: str) -> str:
+    target = _backup_path(path, folder=path)
+    os.mkdir(target, 0o700)
+    for name in data_in(path):
+        os.rename(os.path.join(path, name), os.path.join(target, name))
+    sync_directory(path)
+    return target
+
+
+def _backup_path(path: str, *, folder: str) -> str:
+    target = first = os.path.join(folder, f"{os.path.basename(path)}.backup-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}")
     number = 0
     while os.path.lexists(target):
         number += 1
         target = f"{first}-{number}"
-    try:
-        if folder == path:
-            os.mkdir(target, 0o700)
-            for entry in os.listdir(path):
-                if not entry.startswith(prefix):
-                    os.rename(os.path.join(path, entry), os.path.join(target, entry))
-        else:
-            os.rename(path, target)
-        sync_directory(folder)
-    except OSError as error:
-        raise _host.HostError(f"Renaming {path} to a backup copy failed: {error.strerror}. Nothing was deleted.") from error
     return target
 
 

@@ -49,16 +49,18 @@ def observe(runtime_directories: Sequence[str]) -> _reset_plan.Observed:
     configured = [path for record in records.values() for path in record.get("directories", []) if path not in runtime]
     files = _possible_files(records)
     directories = _reset_plan.own_directories(files, [*configured, *(_reset_plan.SHARED_DIRECTORIES if is_node else ())])
-    names = os.listdir(state)
+    names = _files.data_in(state)
     kept = [name for name in names if name not in RECORDS and not _reset_plan.is_leftover(name)]
     return _reset_plan.Observed(
         units=_units_of(records),
         files=tuple(path for path in files if os.path.lexists(path)),
-        entries={path: tuple(names_in(path)) for path in (*directories, *without_files(directories)) if can_be_removed(path)},
-        data=tuple(path for path in _reset_plan.outermost(configured) if _reset_plan.is_data(path, runtime=runtime) and data_in(path)),
+        entries={path: tuple(_files.names_in(path)) for path in (*directories, *without_files(directories)) if can_be_removed(path)},
+        data=tuple(
+            path for path in _reset_plan.outermost(configured) if _reset_plan.is_data(path, runtime=runtime) and _files.data_in(path)
+        ),
         users=tuple(_users.made_users()),
         runtime=_runtime(runtime) if is_node else _reset_plan.Runtime(),
-        records=not names or len(kept) < len(names),
+        records=(not names and can_be_removed(state)) or len(kept) < len(names),
         kept=tuple(sorted(kept)),
         state_directory=state,
     )
@@ -117,21 +119,7 @@ def _units_of(records: dict[str, dict[str, Any]]) -> tuple[_reset_plan.Unit, ...
 
 
 def can_be_removed(path: str) -> bool:
-    return os.path.isdir(path) and not os.path.islink(path) and not os.path.ismount(path)
-
-
-def names_in(path: str) -> list[str]:
-    """Names in a directory; empty if it does not exist."""
-    try:
-        return sorted(os.listdir(path))
-    except (FileNotFoundError, NotADirectoryError):
-        return []
-
-
-def data_in(path: str) -> list[str]:
-    """Names in a directory, without earlier backups in it."""
-    backup = os.path.basename(path) + ".backup-"
-    return [name for name in names_in(path) if not name.startswith(backup)]
+    return os.path.isdir(path) and not _files.leads_elsewhere(path)
 
 
 def _runtime(directories: Sequence[str]) -> _reset_plan.Runtime:
@@ -145,18 +133,18 @@ def _runtime(directories: Sequence[str]) -> _reset_plan.Runtime:
         links=tuple(_links()),
         routes=tuple(_remains.pod_routes(output_of("ip", "-4", "route", "show", "root", network))) if network else (),
         namespaces=tuple(
-            os.path.join(_reset_plan.NAMESPACES, name) for name in names_in(_reset_plan.NAMESPACES) if name.startswith("cni-")
+            os.path.join(_reset_plan.NAMESPACES, name) for name in _files.names_in(_reset_plan.NAMESPACES) if name.startswith("cni-")
         ),
         chains={family: _remains.without_our_rules(output_of(f"{family}-save"))[1] for family in FAMILIES},
         tables=tuple(_remains.our_tables(output_of("nft", "list", "tables"))),
-        directories=tuple(path for path in directories if (os.path.isdir(path) if can_be_removed(path) else names_in(path))),
+        directories=tuple(path for path in directories if (os.path.isdir(path) if can_be_removed(path) else _files.names_in(path))),
     )
 
 
 def _links() -> list[str]:
     """Network interfaces of the collection, after the veth interfaces that connect pods to them."""
     ours = sorted(name for name in os.listdir(INTERFACES) if _remains.is_our_link(name))
-    lower = [name.partition("_")[2] for link in ours for name in names_in(f"{INTERFACES}/{link}") if name.startswith("lower_veth")]
+    lower = [name.partition("_")[2] for link in ours for name in _files.names_in(f"{INTERFACES}/{link}") if name.startswith("lower_veth")]
     return [*lower, *ours]
 
 

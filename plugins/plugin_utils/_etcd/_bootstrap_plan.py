@@ -16,6 +16,8 @@ import dataclasses
 from collections.abc import Collection, Mapping
 from typing import Optional
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
+
 BOOTSTRAP, KEEP, JOIN, REFUSE = "bootstrap", "keep", "join", "refuse"
 NEW, EXISTING, JOINING, ABSENT = "new", "existing", "joining", "absent"
 
@@ -34,6 +36,7 @@ class Observation:
         token: the initial cluster token in its bootstrap file; empty if unknown.
         cluster_id: ID of the cluster that its data belongs to; empty if unknown.
         quorum: whether the member has quorum.
+        installed_in: the directories that the member was installed with, if the inventory names others now.
     """
 
     data: bool
@@ -44,6 +47,7 @@ class Observation:
     token: str = ""
     cluster_id: str = ""
     quorum: bool = False
+    installed_in: tuple[str, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -110,6 +114,8 @@ def decide(
     # Bootstraps that never had quorum may have left several cluster IDs. That data is empty, so it is no reason to refuse.
     if len(by_cluster) > 1 and (members or any(one.data and one.state == ABSENT for one in observed.values())):
         return dict.fromkeys(observed, Decision(REFUSE, _different_clusters(by_cluster, observed)))
+    if problem := _running_without_data(observed, count=len(hosts)):
+        return dict.fromkeys(observed, Decision(REFUSE, problem))
     if members:
         return {name: _with_existing_cluster(name, observed, members) for name in observed}
     former = sorted(name for name, one in (other_hosts or {}).items() if one.data and one.state in (EXISTING, JOINING))
@@ -143,6 +149,22 @@ def _different_clusters(by_cluster: Mapping[str, list[str]], observed: Mapping[s
         f"{'; '.join(map(shown, by_cluster))}. If a restore was interrupted, run it again. Otherwise choose the cluster to keep, and reset all hosts of "
         "the other one together: run the playbook reset with --limit HOST,HOST and -e reset_confirmed=true, which backs up their data. Then run the "
         "playbook site: they join the cluster that you keep."
+    )
+
+
+def _running_without_data(observed: Mapping[str, Observation], *, count: int) -> str:
+    """Why healthy members whose data directory looks empty must not join anew. Empty if single members have really lost their data."""
+    empty = {name: one for name, one in sorted(observed.items()) if one.running and one.quorum and not one.data}
+    if moved := [f"{name} with {', '.join(one.installed_in)}" for name, one in empty.items() if one.installed_in]:
+        return (
+            f"Healthy members of etcd run with other directories than those in the inventory: {'; '.join(moved)}. No member was changed. "
+            "Set etcd_data_directory and etcd_log_directory back: they cannot change on a member."
+        )
+    if len(empty) < _quorum.quorum(count) or any(one.data for one in observed.values()):
+        return ""
+    return (
+        f"etcd is healthy on {', '.join(empty)}, but no data directory has its data. No member was changed. If etcd_data_directory or "
+        "etcd_log_directory has changed, set it back. If the data was deleted, do not restart etcd: run the playbook backup now, and then restore."
     )
 
 

@@ -53,6 +53,7 @@ class State:
         entries: the members by name. One is live if any view says so, and healthy only if all views say so.
         dead: voters whose process answers no other member.
         unhealthy: voters that answer, but do not serve linearizable reads.
+        answered: voters that the control node has asked on their own hosts.
     """
 
     problem: str = ""
@@ -60,6 +61,7 @@ class State:
     entries: Mapping[str, Entry] = dataclasses.field(default_factory=dict)
     dead: tuple[str, ...] = ()
     unhealthy: tuple[str, ...] = ()
+    answered: tuple[str, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -85,14 +87,16 @@ class Memory:
         looked: when a majority was last reachable.
         since: for each dead member, since when every check has found it dead.
         attempts: when healings were started.
+        unfinished: spares whose healing was started, and has not come to its last step.
     """
 
     looked: float = 0.0
     since: Mapping[str, float] = dataclasses.field(default_factory=dict)
     attempts: tuple[float, ...] = ()
+    unfinished: tuple[str, ...] = ()
 
     def as_data(self) -> dict[str, Any]:
-        return {"looked": self.looked, "since": dict(self.since), "attempts": list(self.attempts)}
+        return {"looked": self.looked, "since": dict(self.since), "attempts": list(self.attempts), "unfinished": list(self.unfinished)}
 
     @staticmethod
     def of(data: Any) -> Memory:
@@ -102,6 +106,7 @@ class Memory:
                 looked=float(data["looked"]),
                 since={str(name): float(time) for name, time in data["since"].items()},
                 attempts=tuple(sorted(float(time) for time in data["attempts"])),
+                unfinished=tuple(str(name) for name in data.get("unfinished", ())),
             )
         except (AttributeError, KeyError, TypeError, ValueError):
             return Memory()
@@ -158,7 +163,7 @@ def state(views: Mapping[str, View]) -> State:
         )
     dead = tuple(name for name in voters if not merged[name].live)
     unhealthy = tuple(name for name in voters if merged[name].live and not merged[name].healthy)
-    return State(entries=merged, dead=dead, unhealthy=unhealthy)
+    return State(entries=merged, dead=dead, unhealthy=unhealthy, answered=tuple(asked))
 
 
 def _merge(views: Sequence[Mapping[str, Entry]]) -> dict[str, Entry]:
@@ -186,7 +191,7 @@ def remember(memory: Memory, seen: State, *, now: float, gap: float) -> Memory:
         return memory
     continued = 0 <= now - memory.looked <= gap
     since = {name: min(memory.since.get(name, now), now) if continued else now for name in seen.dead}
-    return Memory(looked=now, since=since, attempts=tuple(time for time in memory.attempts if 0 <= now - time < DAY))
+    return dataclasses.replace(memory, looked=now, since=since, attempts=tuple(time for time in memory.attempts if 0 <= now - time < DAY))
 
 
 def decide(
@@ -213,6 +218,11 @@ def decide(
         continuation = Decision(HEAL, f"An earlier run was interrupted: {_pairs(unfinished)}.", tuple(sorted(unfinished)))
         # Do not wait for the cooldown: until this replacement is finished, etcd lacks a member.
         return _apply_limits(dataclasses.replace(limits, cooldown=0), memory, now, continuation)
+    if last_steps := promoted(seen, memory=memory, replaced=replaced):
+        reason = f"An earlier run was interrupted after the promotion: {_pairs(last_steps)}."
+        # The interrupted healing does not count against the limit, but a last step that fails is not tried for ever.
+        allowed = Limits(per_day=limits.per_day + 1 if limits.per_day else 0)
+        return _apply_limits(allowed, memory, now, Decision(HEAL, reason, tuple(sorted(last_steps))))
     if not seen.dead:
         return Decision(NOTHING, _health_summary(seen))
     unknown = [name for name in seen.dead if name not in members]
@@ -222,6 +232,13 @@ def decide(
             f"{_names(unknown)} does not answer, and is not a member in the inventory. Remove it from etcd, or add it to the inventory.",
         )
     return _replace(seen, memory=memory, limits=limits, now=now, spares=spares)
+
+
+def promoted(seen: State, *, memory: Memory, replaced: Mapping[str, str]) -> dict[str, str]:
+    """Replacements whose spare votes, and whose further steps are missing. These may restart the spare, so they wait until all members are healthy."""
+    if not all(one.voter and one.healthy for one in seen.entries.values()):
+        return {}
+    return {member: spare for member, spare in replaced.items() if spare in memory.unfinished and spare in seen.answered}
 
 
 def _replace(seen: State, *, memory: Memory, limits: Limits, now: float, spares: Sequence[str]) -> Decision:

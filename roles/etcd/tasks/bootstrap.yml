@@ -14,6 +14,7 @@
     unit: etcd.service
     endpoints: "{{ __etcd_other_endpoints }}"
     wait: "{{ etcd_ready_timeout }}"
+    assume_healthy: ["{{ __etcd_self.name }}"]
 
 # Write this only once the cluster has a quorum. Until then the bootstrap can be resumed.
 - name: Record that the cluster is bootstrapped

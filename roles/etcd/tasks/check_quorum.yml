@@ -6,6 +6,7 @@
     unit: etcd.service
     endpoints: "{{ __etcd_other_endpoints }}"
     downtime: "{{ __etcd_downtime }}"
+    assume_healthy: "{{ __etcd_previewed }}"
     # Without a transfer, the others have no leader until they have elected one.
     transfer_leadership: true
     # This alarm does not affect the quorum. If the database is full of live data, only a restart with a larger quota helps.

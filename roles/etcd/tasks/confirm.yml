@@ -5,4 +5,5 @@
     name: "{{ __etcd_self.name }}"
     endpoints: "{{ __etcd_other_endpoints }}"
     wait: "{{ etcd_ready_timeout }}"
+    assume_healthy: ["{{ __etcd_self.name }}"]
     ignore_alarms: [NOSPACE]

@@ -10,6 +10,9 @@
     members: "{{ cluster_topology.etcd }}"
     # A dead member that an interrupted replacement has not removed yet.
     replaces: "{{ cluster_topology.etcd_replaced | reject('in', cluster_topology.etcd) | list }}"
+    # The playbook heal sets __etcd_heals. A missing record must not keep it from replacing a dead member.
+    spares: "{{ [] if __etcd_heals | default(false) else cluster_topology.etcd_spares | map('extract', cluster_topology.hosts, 'name') | list }}"
+    assume_healthy: "{{ __etcd_previewed }}"
     state: learner
   register: etcd_joining
 
@@ -26,6 +29,7 @@
     name: "{{ __etcd_self.name }}"
     endpoints: "{{ __etcd_other_endpoints }}"
     members: "{{ cluster_topology.etcd }}"
+    assume_healthy: ["{{ __etcd_self.name }}"]
 
 - name: Wait until the member is ready
   quorate.kubernetes.components:

@@ -23,5 +23,6 @@
   vars:
     __cluster_part: replacement
     __cluster_healing:
-      voters: "{{ __heal_decided.voters }}"
+      # A promoted spare goes through the steps of joining again, which skip what is done.
+      voters: "{{ __heal_decided.voters | reject('in', __heal_decided.promoted) | list }}"
       resumes: "{{ heal_spares.resumes }}"

@@ -10,6 +10,7 @@
       - /etc/redhat-release
     contents:
       - /etc/etcd/bootstrap.env
+      - /etc/kubernetes/kube-apiserver/authorization.yaml
       - /etc/firewalld/zones/trusted.xml
       - /sys/fs/selinux/enforce
     join_groups: false

@@ -5,6 +5,7 @@
     members: "{{ cluster_topology.etcd }}"
     replaced: "{{ cluster_topology.etcd_replaced }}"
     pairs: "{{ cluster_topology.etcd_replaced }}"
+    spares: "{{ lookup('quorate.kubernetes.plan', 'replacement.spares') }}"
     # Without a group etcd, the report recommends other changes of the inventory.
     own_group: "{{ groups.etcd | default([]) | length > 0 }}"
     state: begun

@@ -130,3 +130,23 @@ def test_leadership_is_transferred_before_the_leader_restarts(cluster: Cluster) 
     # The deprecated name of the option.
     assert cluster.module("etcd_quorum", action="restart", name=transferee.name, hand_over=True)["changed"]
     assert cluster.leader() is not transferee
+
+
+def test_check_mode_does_not_wait_for_members_that_it_has_not_started(cluster: Cluster) -> None:
+    hosts = cluster.bootstrap("m1", "m2", "m3")
+    hosts[2].stop()
+    assert cluster.module("etcd_quorum", check=True, action="restart", name="m1", wait=0)["failed"]
+    assert cluster.module("etcd_quorum", check=True, action="restart", name="m1", assume_healthy=["m3"])["allowed"]
+    assert cluster.module("etcd_quorum", action="restart", name="m1", wait=0, assume_healthy=["m3"])["failed"], (
+        "a real run assumed something"
+    )
+    assert cluster.module("etcd_quorum", check=True, action="confirm", name="m3", assume_healthy=["m3"])["allowed"]
+
+    new = {"name": "m4", "peer_urls": ["https://192.0.2.4:2380"], "data_directory": str(hosts[0].data / "m4"), "unit": ""}
+    assert cluster.module("etcd_member", check=True, state="learner", assume_healthy=["m3"], **new)["plan"][0].startswith(
+        "Add m4 as a learner"
+    )
+    assert cluster.module("etcd_member", check=True, name="m4", assume_healthy=["m4"])["plan"][0].startswith("Promote m4")
+
+    hosts[1].stop()
+    assert cluster.module("etcd_quorum", check=True, action="restart", name="m1", assume_healthy=["m2", "m3"])["allowed"]

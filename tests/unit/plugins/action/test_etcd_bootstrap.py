@@ -58,3 +58,11 @@ def test_no_bootstrap_if_a_master_runs_kubernetes_components(component: str, act
     decision = decisions(topology, hostvars, data=LOG, cluster="", token="t")["e1"]
     assert decision.action == "refuse"
     assert "m1 could not be observed" in decision.reason
+
+
+@pytest.mark.parametrize(("directory", "action"), [("/var/lib/etcd", "join"), ("/var/lib/etc", "refuse"), ("/data/etcd", "refuse")])
+def test_healthy_member_joins_again_only_in_the_directory_that_it_was_installed_with(directory: str, action: str) -> None:
+    second = host(RUNNING, cluster=None, quorum=True)
+    observation = second["ansible_facts"]["host_observation"]
+    observation["probes"][LOG], observation["components"]["etcd"]["directories"] = "absent", {directory: None}
+    assert decisions(TOPOLOGY, {"m1": host(RUNNING, quorum=True), "m2": second}, data=LOG, cluster="", token="t")["m2"].action == action

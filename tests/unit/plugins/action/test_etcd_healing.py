@@ -149,3 +149,13 @@ def test_interrupted_join_of_a_spare_is_resumed(healing: Healing) -> None:
     joining = {"e1": etcd_info(dead="e2"), "e3": etcd_info(dead="e2"), "s1": {"reachable": False, "cause": "it is a learner"}}
     result = healing(views=joining, members=["e1", "e3", "s1"], replaced={"e2": "s1"})
     assert (result["decision"]["action"], result["decision"]["members"], result["unreachable_members"]) == ("heal", ["e2"], [])
+
+
+def test_healing_is_continued_until_its_end_is_recorded(healing: Healing) -> None:
+    # The spare e3 votes already.
+    after: dict[str, Any] = {"members": ["e1", "e2", "e3"], "replaced": {"e0": "e3"}}
+    healing(state="begun", pairs={"e0": "e3"}, spares=["e3"], **after)
+    result = healing(views=views(), **after, **AUTOMATIC)
+    assert (result["decision"]["action"], result["decision"]["members"], result["promoted"]) == ("heal", ["e0"], ["e3"])
+    assert healing(state="finished", spares=["e3"])["changed"] is True
+    assert healing(views=views(), **after, **AUTOMATIC)["decision"]["action"] == "nothing"

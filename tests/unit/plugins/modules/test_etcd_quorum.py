@@ -30,6 +30,7 @@ def test_stopped_members_are_not_checked(
     monkeypatch.setattr(_units, "unit_states", lambda units: dict.fromkeys(units, state))
     params: dict[str, Any] = {
         "action": action,
+        "assume_healthy": [],
         "name": "m1",
         "unit": "etcd.service",
         "wait": 0,

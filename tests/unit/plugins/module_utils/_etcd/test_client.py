@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+import subprocess
 import threading
 from pathlib import Path
 from typing import Optional
@@ -166,3 +167,22 @@ def test_a_dead_member_does_not_delay_the_choice_of_an_endpoint(monkeypatch: pyt
     endpoint = _client.EtcdClient(_client.Connection(("stopped", "healthy", "dead"), "", "", "")).quorum_endpoint()
     chosen.set()
     assert (endpoint, timeouts) == ("healthy", [])
+
+
+def test_backups_and_lost_and_found_are_no_data(tmp_path: Path) -> None:
+    for name in ("lost+found", "member/lost+found", "member/member.backup-20261121T120000Z"):
+        (tmp_path / name).mkdir(parents=True)
+    assert not _client.data_of(str(tmp_path)).filled
+
+
+def test_data_of_a_running_process(tmp_path: Path) -> None:
+    log = tmp_path / "member/wal/0000000000000000-0000000000000000.wal"
+    log.parent.mkdir(parents=True)
+    log.write_bytes((Path(__file__).parents[1] / "fixtures" / "etcd" / "wal-3.6.16.head").read_bytes())
+    command = ["sh", "-c", "echo; read line", "etcd", f"--data-dir={tmp_path}"]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
+        assert process.stdout
+        process.stdout.readline()
+        assert _client.data_in_use(process.pid).member == 3319814642761637952
+        log.unlink()
+        assert _client.data_in_use(process.pid).member is None

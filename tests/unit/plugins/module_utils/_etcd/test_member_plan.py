@@ -342,3 +342,28 @@ def test_replacement_is_refused(members: tuple[Member, ...], dead: str, replaces
 )
 def test_check_mode_steps(learner: bool, replaces: list[str], expected: list[str]) -> None:
     assert _member_plan.check_mode_steps("m6", learner=learner, replaces=replaces) == expected
+
+
+@pytest.mark.parametrize("data", ["empty", "no log", "former"])
+@pytest.mark.parametrize("dead", ["", "m3"])
+def test_member_that_runs_with_its_data_in_another_directory_stays(data: str, dead: str) -> None:
+    moved = dataclasses.replace(host("m3", data=data, running=True), in_use=host("m3", data="own").data)
+    with pytest.raises(Refused, match="runs with its data, but in other directories"):
+        _member_plan.join(cluster(*THREE, dead=dead), moved)
+
+
+def test_replaced_host_does_not_join_beside_its_spare() -> None:
+    with pytest.raises(Refused, match="m4 was not added, because m3 is a member of etcd, but an unused spare"):
+        _member_plan.join(cluster(*THREE), host("m4", data="former"), spares=["m3", "m5"])
+    assert verbs(_member_plan.join(cluster(*THREE), host("m4"), spares=["m5"])) == "add"
+    assert verbs(_member_plan.join(cluster(*THREE, dead="m2"), host("m2"), spares=["m3"])) == "remove:2 add"
+
+
+def test_check_mode_counts_members_that_it_has_not_started() -> None:
+    before = cluster(*THREE, entry("m4", learner=True), dead="m3")
+    assumed = _member_plan.assuming_healthy(before, ["m3", "m4", "m5"])
+    assert [(peer.name, peer.healthy, peer.learner) for peer in _member_plan.peers_of(assumed)] == [
+        (f"m{n}", True, False) for n in range(1, 6)
+    ]
+    assert verbs(_member_plan.join(assumed, host("m6"))) == "add"
+    assert _member_plan.assuming_healthy(before, []) == before

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import grp
 import os
 import pwd
@@ -372,3 +373,34 @@ def test_lock_is_released_if_its_process_is_killed(locks: Path) -> None:
         holder.kill()
     with _files.locked("test", timeout=0):
         pass
+
+
+@pytest.mark.parametrize("kind", ["link", "mount", "bind mount"])
+def test_folder_on_another_disk_stays_after_its_backup(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, kind: str) -> None:
+    data, rename = tmp_path / "data", os.rename
+
+    def busy(source: str, target: str) -> None:
+        if source == str(data):
+            raise OSError(errno.EBUSY, "Device or resource busy")
+        rename(source, target)
+
+    if kind == "link":
+        (tmp_path / "disk").mkdir()
+        data.symlink_to(tmp_path / "disk")
+    else:
+        monkeypatch.setattr(os.path, "ismount", lambda path: kind == "mount" and path == str(data))
+        monkeypatch.setattr(os, "rename", busy)
+    for name in ("lost+found", "member"):
+        (data / name).mkdir(parents=True)
+    backup = Path(_files.back_up(str(data)) or "")
+    assert (backup.parent, names_in(backup)) == (data, ["member"])
+    assert (data / "lost+found").is_dir()
+    assert data.is_symlink() is (kind == "link")
+    assert _files.data_in(str(data)) == []
+
+
+def test_link_to_a_missing_disk_is_named(tmp_path: Path) -> None:
+    (tmp_path / "data").symlink_to(tmp_path / "disk/etcd")
+    with pytest.raises(HostError, match=r"data is a link to .*disk/etcd, which does not exist"):
+        _files.make_directory(str(tmp_path / "data"))
+    assert not (tmp_path / "disk").exists()

@@ -198,7 +198,7 @@ def test_clear_does_not_follow_symlinks(host: Host) -> None:
     host.write("pods/a/b")
     os.symlink(host.write("outside/file"), host.path("pods/link"))
     os.symlink(host.path("outside"), host.path("pods/directory"))
-    _reset_apply.clear(host.path("pods"), _reset_observe.names_in(host.path("pods")))
+    _reset_apply.clear(host.path("pods"), _files.names_in(host.path("pods")))
     assert not os.path.exists(host.path("pods"))
     assert os.path.exists(host.path("outside/file")), "targets of links must remain"
 
@@ -206,7 +206,7 @@ def test_clear_does_not_follow_symlinks(host: Host) -> None:
 def test_clear_of_a_symlinked_directory_keeps_the_link(host: Host) -> None:
     host.write("disk/a/b")
     os.symlink(host.path("disk"), host.path("pods"))
-    _reset_apply.clear(host.path("pods"), _reset_observe.names_in(host.path("pods")))
+    _reset_apply.clear(host.path("pods"), _files.names_in(host.path("pods")))
     assert os.path.islink(host.path("pods"))
     assert os.listdir(host.path("disk")) == []
 
@@ -223,7 +223,7 @@ def test_clear_is_refused_while_something_is_mounted_in_the_directory(host: Host
 def test_deletion_of_data_keeps_earlier_backups(host: Host) -> None:
     host.write("etcd/member/db")
     kept = host.write("etcd/etcd.backup-20261121T120000Z/db")
-    _reset_apply.clear(host.path("etcd"), _reset_observe.data_in(host.path("etcd")))
+    _reset_apply.clear(host.path("etcd"), _files.data_in(host.path("etcd")))
     assert not os.path.exists(host.path("etcd/member"))
     assert os.path.exists(kept)
 
@@ -321,3 +321,13 @@ def test_reset_removes_all_records_of_the_collection() -> None:
     }
     assert "objects.json" in written
     assert written <= set(_reset_observe.RECORDS)
+
+
+def test_link_to_another_disk_stays_when_its_content_is_deleted(tmp_path: Path) -> None:
+    disk, link = tmp_path / "disk", tmp_path / "kubelet"
+    for name in ("lost+found", "pods"):
+        (disk / name).mkdir(parents=True)
+    link.symlink_to(disk)
+    _reset_apply.clear(str(link), _files.names_in(str(link)))
+    assert [path.name for path in link.iterdir()] == ["lost+found"]
+    assert link.is_symlink()

@@ -236,3 +236,23 @@ def test_no_bootstrap_if_a_former_etcd_host_has_data(hosts: list[Optional[Observ
     decided = decide(names, other_hosts={"m1": former_host})
     assert " ".join(decided[name].action for name, one in names.items() if one) == actions
     assert "m1 holds" in decided["e1"].reason or actions[:6] != "refuse"
+
+
+LOOKS_EMPTY = dataclasses.replace(HEALTHY_A, data=False, cluster_id="")
+MOVED = dataclasses.replace(LOOKS_EMPTY, installed_in=("/var/lib/etcd",))
+
+
+@pytest.mark.parametrize(
+    ("hosts", "actions"),
+    [
+        pytest.param([LOOKS_EMPTY] * 3, "refuse refuse refuse", id="all look empty"),
+        pytest.param([LOOKS_EMPTY], "refuse", id="the only member looks empty"),
+        pytest.param([HEALTHY_A, HEALTHY_A, MOVED], "refuse refuse refuse", id="one has another directory"),
+        pytest.param([None, None, MOVED], "refuse", id="another directory, with a limit"),
+        pytest.param([HEALTHY_A, HEALTHY_A, LOOKS_EMPTY], "keep keep join", id="one has lost its data"),
+        pytest.param([None, None, LOOKS_EMPTY], "join", id="one has lost its data, with a limit"),
+    ],
+)
+def test_healthy_members_whose_directory_looks_empty(hosts: list[Optional[Observation]], actions: str) -> None:
+    decided = decide({f"m{number}": one for number, one in enumerate(hosts)})
+    assert " ".join(one.action for one in decided.values()) == actions

@@ -277,3 +277,26 @@ def test_view_of(result: object, expected: View) -> None:
 def test_version_that_a_spare_may_not_join_with(running: list[str], wanted: str, refused: bool) -> None:
     members = {f"e{number}": Entry(str(number), True, True, True, version=version) for number, version in enumerate(running)}
     assert bool(_healing_plan.version_problem(State(entries=members), wanted)) == refused
+
+
+@pytest.mark.parametrize(
+    ("views", "unfinished", "attempts", "action"),
+    [
+        pytest.param(dict.fromkeys(["e1", "e3", "s1"], view("e1 e3 s1")), ("s1",), 1, "heal", id="at once, despite the cooldown"),
+        pytest.param(dict.fromkeys(["e1", "e3", "s1"], view("e1 e3 s1")), ("s1",), 3, "heal", id="the last healing of a day"),
+        pytest.param(dict.fromkeys(["e1", "e3", "s1"], view("e1 e3 s1")), ("s1",), 4, "refuse", id="it fails again and again"),
+        pytest.param(dict.fromkeys(["e1", "e3", "s1"], view("e1 e3 s1")), (), 1, "nothing", id="finished"),
+        pytest.param(dict.fromkeys(["e1", "e3"], view("e1 e3 s1")), ("s1",), 1, "nothing", id="the host of the spare is unreachable"),
+        pytest.param(dict.fromkeys(["e1", "s1"], view("e1 e3 s1", unhealthy="e3")), ("s1",), 1, "nothing", id="a member is unhealthy"),
+        pytest.param(dict.fromkeys(["e1", "s1"], view("e1 e3 s1", dead="e3")), ("s1",), 1, "wait", id="another member is dead"),
+    ],
+)
+def test_healing_that_was_interrupted_after_the_promotion(
+    views: dict[str, View], unfinished: tuple[str, ...], attempts: int, action: str
+) -> None:
+    seen = _healing_plan.state(views)
+    memory = _healing_plan.remember(Memory(attempts=(NOW - 5,) * attempts, unfinished=unfinished), seen, now=NOW, gap=300)
+    decision = _healing_plan.decide(
+        seen, memory=memory, limits=AUTOMATIC, now=NOW, members=["e1", "e3", "s1"], spares=[], replaced={"e2": "s1"}
+    )
+    assert decision.action == action
