@@ -36,6 +36,7 @@
 
 - name: Install programs and certificates
   import_playbook: stages/prepare.yml
+  vars: {__pki_restores: true}
 
 - name: Copy the snapshot to the members
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.etcd') }}"

@@ -13,11 +13,13 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _denials, _folder_owners, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _authority,
     _authority_apply,
     _moved_members,
+    _outdated_keys,
     _plan,
     _rotation,
     _rotation_repair,
@@ -30,6 +32,8 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "days": {"type": "int", "default": 3650},
     "key_type": {"type": "str", "choices": list(_model.KEY_TYPES), "default": _model.KEY_TYPES[0]},
     "hosts": {"type": "list", "elements": "str", "default": []},
+    "kubeconfig": {"type": "path"},
+    "restores": {"type": "bool", "default": False},
 }
 FACT = "pki_authorities"
 EMPTY_TOPOLOGY: dict[str, Any] = {"etcd": [], "hosts": {}}
@@ -46,7 +50,7 @@ class ActionModule(ActionBase):
         arguments = _arguments.validated(self, ARGUMENT_SPEC)
         try:
             result.update(self._work(arguments, task_vars))
-        except (_authority.AuthorityError, _x509.X509Error, _local.LocalError) as error:
+        except (_authority.AuthorityError, _x509.X509Error, _local.LocalError, _record.RecordError) as error:
             result.update(failed=True, msg=str(error))
         return result
 
@@ -60,12 +64,21 @@ class ActionModule(ActionBase):
             return {"failed": True, "msg": moved}
         hosts = {name: one.get("certificates") for name, one in observed.items()}
         _authority.refuse_foreign(store, {name: certificates or {} for name, certificates in hosts.items()})
+        denials = _denials.find(task_vars, store)
+        denials.refuse([host["name"] for host in topology["hosts"].values()] if denials.unrecorded else ())
         warnings = maker.check()
+        if not arguments["restores"]:
+            warnings += _folder_owners.check_authorities(store, task_vars, observed, kubeconfig=arguments["kubeconfig"] or "")
         steps = maker.steps()
         if steps:
             _authority_apply.refuse_lost(maker, store, hosts)
+        if not arguments["restores"] and not maker.missing():
+            _outdated_keys.refuse(store, {name: observed.get(name, {}) for name in topology.get("masters", ())})
         if steps and not self._task.check_mode:
             steps = maker.carry_out()
+        if not self._task.check_mode:
+            _folder_owners.claim_authorities(store, task_vars)
+        warnings += denials.record(apply=not self._task.check_mode)
         members = {name: one for name, one in observed.items() if name in topology["hosts"]}
         repair = _rotation_repair.plan(_rotation.Rotation(store, settings), _rotation_repair.find(store, topology, members))
         for step in () if self._task.check_mode else repair.steps.values():

@@ -13,7 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action
 
 WITH_ACTION = ("command", "copy", "package", "reboot", "wait_for_connection")
-WITHOUT_ACTION = ("file", "lineinfile", "ping", "systemd_service")
+WITHOUT_ACTION = ("file", "lineinfile", "ping", "slurp", "systemd_service")
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "arguments": {"type": "dict", "default": {}},

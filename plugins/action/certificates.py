@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, Optional
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _denials, _host_action, _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _plan, _x509
 
 if TYPE_CHECKING:
@@ -81,6 +81,9 @@ class ActionModule(_host_action.HostAction):
         if not steps and not retiring:
             return {"changed": False, "plan": [], **known}
         signing = {c.path: c for c in certificates if any(step.signs and step.path == c.path for step in steps)}
+        if signing:
+            # Here too, because renew_certificates does not run the module authorities.
+            _denials.find(task_vars, store).refuse([_node_name(task_vars)])
         for authority in sorted({certificate.authority for certificate in signing.values()}):
             # In check mode on a new cluster the authorities do not exist yet, and nothing is signed.
             if store.exists(authority) or not self._task.check_mode:
@@ -202,6 +205,11 @@ class Plan:
     def _file(self, path: str) -> Optional[_plan.Attributes]:
         state = self._files.get(path)
         return _plan.Attributes(**{n: state[n] for n in ("digest", "mode", "owner", "group")}) if state else None
+
+
+def _node_name(task_vars: Mapping[str, Any]) -> str:
+    host = task_vars.get("inventory_hostname", "")
+    return str(((task_vars.get("cluster_topology") or {}).get("hosts") or {}).get(host, {}).get("name", host))
 
 
 def _predicted(wanted: Wanted, store: _authority.AuthorityStore) -> dict[str, Any]:

@@ -12,7 +12,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action, _snapshots
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _folder_owners, _host_action, _snapshots
 
 
 class ActionModule(_host_action.HostAction):
@@ -35,21 +35,24 @@ class ActionModule(_host_action.HostAction):
         try:
             result.update(self._execute_module("quorate.kubernetes.etcd_snapshot", module_args=arguments, task_vars=task_vars))
             if fetches and not result.get("failed"):
-                result.update(self._fetch(arguments, result, folder=folder, keep=keep))
+                result.update(self._fetch(arguments, result, task_vars, folder=folder, keep=keep))
         finally:
             self._remove_tmp_path(self._connection._shell.tmpdir)
         return result
 
-    def _fetch(self, arguments: dict[str, Any], saved: dict[str, Any], *, folder: str, keep: int) -> dict[str, Any]:
+    def _fetch(
+        self, arguments: dict[str, Any], saved: dict[str, Any], task_vars: dict[str, Any], *, folder: str, keep: int
+    ) -> dict[str, Any]:
         source = str(arguments.get("readable_copy") or arguments["path"])
         name, sha256 = os.path.basename(str(arguments["path"])), str((saved.get("snapshot") or {}).get("sha256", ""))
         try:
+            shared = _folder_owners.claim_backups(folder, task_vars, apply=True)
             path, removed = _snapshots.receive(
-                folder, name, fetch=lambda target: self._connection.fetch_file(source, target), sha256=sha256, keep=keep
+                folder, name, fetch=lambda target: self._connection.fetch_file(source, target), sha256=sha256, keep=0 if shared else keep
             )
         except (_snapshots.SnapshotError, _local.LocalError, AnsibleError, OSError) as error:
             return {"failed": True, "msg": f"Copying the snapshot {shlex.quote(source)} to {folder} on the control node failed: {error}"}
-        return {"fetched": {"path": path, "removed": removed}}
+        return {"fetched": {"path": path, "removed": removed}, **({"warnings": shared} if shared else {})}
 
 
 def _inventory_folder_error(folder: str) -> str:

@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _kubeconfig, _x509
 
 AUTHORITY = "kubernetes"
+OTHER_CLUSTER = "{path} was for another cluster, at {server}. Its content is kept as {backup}. Give each cluster a folder of its own."
 ARGUMENT_SPEC: dict[str, Any] = {
     "path": {"type": "path", "required": True},
     "server": {"type": "str", "required": True},
@@ -51,11 +52,16 @@ class ActionModule(ActionBase):
         path = os.path.abspath(arguments["path"])
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
         wanted, reasons = _plan(arguments, store, path)
+        other = _kubeconfig.other_cluster(wanted, _local.read(path), store.known(AUTHORITY)) if reasons else ""
+        # Ansible does not read files as inventory whose name ends with .bak.
+        backup = f"{path}.backup-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}.bak"
         if reasons and not self._task.check_mode:
             store.check_signer(AUTHORITY, store.certificate_for_clients(AUTHORITY))
             # Ansible can run this task for several hosts at once. Only the first one writes the file.
             with _local.locked(store.path(".lock")):
                 wanted, reasons = _plan(arguments, store, path)
+                if reasons and other:
+                    _local.write_private(backup, _local.read(path) or b"")
                 if reasons:
                     _write(wanted, store, path, days=arguments["days"])
         plan = [f"write {path}: {'; '.join(reasons)}"] if reasons else []
@@ -65,6 +71,7 @@ class ActionModule(ActionBase):
             "diff": _diff.of_plan(plan),
             "path": path,
             "not_after": "" if reasons and self._task.check_mode else _kubeconfig.expiry_day(_local.read(path)),
+            **({"warnings": [OTHER_CLUSTER.format(path=path, server=other, backup=backup)]} if other else {}),
         }
 
 

@@ -12,7 +12,7 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _snapshots
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _folder_owners, _snapshots
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _x509
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -43,14 +43,15 @@ class ActionModule(ActionBase):
         if not arguments["passphrase"]:
             return {**result, "changed": False, "plan": [], "removed": [], "warnings": [NO_PASSPHRASE.format(**arguments)]}
         try:
-            found = self._save(path, arguments)
+            shared = _folder_owners.claim_backups(os.path.dirname(path), task_vars or {}, apply=not self._task.check_mode)
+            found = self._save(path, {**arguments, "keep": 0} if shared else arguments)
         except (_archive.ArchiveError, _local.LocalError, OSError) as error:
             return {
                 **result,
                 "failed": True,
                 "msg": f"Saving {arguments['pki_directory']} in {path} failed: {error} No archive was deleted.",
             }
-        return {**result, **found, "path": path, "diff": _diff.of_plan(found["plan"])}
+        return {**result, **found, "path": path, "diff": _diff.of_plan(found["plan"]), **({"warnings": shared} if shared else {})}
 
     def _save(self, path: str, arguments: dict[str, Any]) -> dict[str, Any]:
         if not _x509.HAS_LIBRARY:

@@ -15,7 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _folder_owners, _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _authority,
     _authority_apply,
@@ -76,6 +76,8 @@ class ActionModule(ActionBase):
                 "the cluster. Start it, or remove it with the playbook remove, and leave out --limit."
             )
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
+        # Before the first change. The module authorities gives the warnings later.
+        _folder_owners.check_authorities(store, task_vars, observed)
         settings = _authority_apply.Settings(passphrase=arguments["passphrase"], days=arguments["days"], key_type=arguments["key_type"])
         rotation = _rotation.Rotation(store, settings, expired=_without_renewal(store, observed.values()))
         stage, names = arguments["stage"], arguments["names"]

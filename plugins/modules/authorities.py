@@ -22,6 +22,8 @@ description:
     company to C(trusted.crt). Every certificate below that root could then log in as any user.
   - Still include the full chain up to the root in C(ca.crt). Programs that use OpenSSL need it.
   - The module fails if a host has certificates of another authority, or if something is missing that existing hosts depend on.
+  - It fails if the directory belongs to another cluster, or is older than the keys on the masters. C(.cluster.json) in it records the cluster.
+  - It fails if the masters refuse a host of the inventory as expelled. Other hosts that only they refuse are added to C(expelled_hosts.txt).
   - It also fails if the addresses of more than one member of a running etcd cluster have changed. etcd would lose its quorum with the new certificates.
   - If etcd or an API server runs with a CA that a rotation has dropped, that CA signs the current one again. The result is added to C(ca.crt), so that
     they can be restarted one at a time. M(quorate.kubernetes.rotation) removes it again.
@@ -59,6 +61,15 @@ options:
     type: list
     elements: str
     default: []
+  kubeconfig:
+    description:
+      - Path of the kubeconfig of the administrator. It tells which cluster the directory belongs to, as long as that is not recorded there.
+    type: path
+  restores:
+    description:
+      - Whether the run restores a snapshot. It may then use the directory on other hosts, and go back to older keys.
+    type: bool
+    default: false
 requirements:
   - cryptography >= 42 on the control node
 seealso:

@@ -41,7 +41,7 @@ options:
       - The name of the module in C(ansible.builtin).
     type: str
     required: true
-    choices: [command, copy, file, lineinfile, package, ping, reboot, systemd_service, wait_for_connection]
+    choices: [command, copy, file, lineinfile, package, ping, reboot, slurp, systemd_service, wait_for_connection]
 seealso:
   - module: quorate.kubernetes.fact_check
 """

@@ -321,6 +321,7 @@ def test_no_module_of_ansible_brings_facts_from_a_host() -> None:
         "playbooks/heal_by_event.yml",
         "roles/monitoring/tasks/files.yml",
         "roles/remove/tasks/record.yml",
+        "roles/reset/tasks/preflight.yml",
         "roles/upgrade/tasks/write_order.yml",
     ]
 

@@ -117,3 +117,27 @@ def test_expelled_worker_cannot_join_again(
     # Its kubelet tries to register again every few seconds.
     remaining = {*group_hosts("masters"), *group_hosts("workers")} - {compromised}
     assert wait_until("only the remaining nodes", lambda: node_readiness() == dict.fromkeys(remaining, "True"), within=60)
+
+
+def test_denial_outlives_a_missing_record(
+    compromised: str,
+    statuses: GetStatuses,
+    inventory: Path,
+    hosts: Mapping[str, Host],
+    group_hosts: Callable[[str], list[str]],
+    tmp_path: Path,
+) -> None:
+    outdated = inventories.link_inventory(inventory, tmp_path / "outdated", exclude=["expelled_hosts.txt"])
+    refused_run = run_playbook("site", inventory=outdated)
+    assert refused_run.code != 0
+    assert f"lacks their lines: {compromised} expelled at" in refused_run.flat_output.replace("\\n", " "), refused_run.last_lines
+
+    copy = inventories.inventory_with_groups(outdated, tmp_path / "copy", {"workers": group_hosts("workers")[:-1]})
+    master, path = group_hosts("masters")[0], "/etc/kubernetes/kube-apiserver/authorization.yaml"
+    before = run_command(hosts[master], f"cat {path} && rm {path}")
+    assert_ok(run_playbook("site", f"--limit={master}", inventory=copy))
+    assert run_command(hosts[master], f"cat {path}") == before
+
+    assert_unchanged(assert_ok(run_playbook("site", inventory=copy)))
+    assert (copy / "expelled_hosts.txt").read_bytes() == (inventory / "expelled_hosts.txt").read_bytes()
+    assert set(statuses().values()) == {500}

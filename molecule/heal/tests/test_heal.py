@@ -17,7 +17,7 @@ from tests.cluster.availability import assert_available
 from tests.cluster.etcd import all_voters, client_urls, cluster_id, configured_endpoints, liveness_checks, member_roles
 from tests.cluster.hooks import hook_calls, write_hooks
 from tests.cluster.hosts import run_command, run_parallel
-from tests.cluster.inventory import inventory_with_groups
+from tests.cluster.inventory import inventory_with_groups, link_inventory
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.playbook import assert_ok, assert_unchanged, kill_playbook_at, run_playbook
 from tests.cluster.secrets import TEST_SECRET
@@ -56,7 +56,7 @@ def test_backup_contains_the_ca_keys(inventory: Path, tmp_path: Path) -> None:
     backup_variables = f"{{pki_archive_passphrase: {TEST_SECRET}, etcd_snapshot_destination_keep: 1}}\n"
     (tmp_path / "secret.yml").write_text(backup_variables, encoding="utf-8")
     assert_ok(run_playbook("backup", f"--extra-vars=@{tmp_path / 'secret.yml'}", inventory=inventory))
-    found = sorted((inventory / "snapshots").iterdir())
+    found = sorted((inventory / "snapshots").glob("[!.]*"))
     assert [path.suffix for path in found] == [".db", ".vault"]
     assert {path.stat().st_mode & 0o777 for path in found} == {0o600}
     (tmp_path / "password").write_text(f"{TEST_SECRET}\n", encoding="utf-8")
@@ -117,8 +117,16 @@ def test_spare_replaces_a_failed_member_despite_a_killed_run(
         kill_playbook_at("heal", WATCHER_MODE, inventory=inventory, task="Start the learner", line=r"changed: \[e4\]")
         assert "e2" not in member_roles(etcdctl, "e1")
         assert "voter" not in member_roles(etcdctl, "e1").get("e4", "learner")
+        assert "An earlier run was interrupted: e2 is replaced by e4" in wait_until(
+            "the decision to resume", lambda: reason_to_heal(inventory), within=60
+        )
+        kill_playbook_at(
+            "heal", WATCHER_MODE, inventory=inventory, task="Promote the learner once it has caught up", line=r"changed: \[e4\]"
+        )
+        assert member_roles(etcdctl, "e1") == all_voters(["e1", "e3", "e4"])
         output = wait_until("the resumed replacement", lambda: run_watcher(inventory, write_hooks(tmp_path)), within=60)
-    assert "An earlier run was interrupted: e2 is replaced by e4" in output
+    assert "An earlier run was interrupted after the promotion: e2 is replaced by e4" in output
+    assert hosts["e4"].file("/etc/systemd/system/etcd-snapshot.timer").exists
     assert "etcd is healed: e4 has taken the place of e2" in output
     assert "in the group etcd: remove e2, add e4" in output
     assert hook_calls(output) == [f"{time}_host restart_api_servers {name}" for name in ("m1", "m2") for time in ("before", "after")]
@@ -136,6 +144,13 @@ def run_watcher(inventory: Path, *arguments: str) -> str:
     """Run the watcher once. Returns its output if it has replaced a member, otherwise an empty string."""
     output = assert_ok(run_playbook("heal", WATCHER_MODE, *arguments, inventory=inventory)).flat_output
     return output if "etcd is healed" in output else ""
+
+
+def reason_to_heal(inventory: Path) -> str:
+    """Run a check only. Returns its reason if it decides to heal, otherwise an empty string."""
+    if watcher_decision(inventory) != "heal":
+        return ""
+    return str(json.loads((inventory / ".quorate-watch.json").read_text(encoding="utf-8"))["decision"]["reason"])
 
 
 def watcher_decision(inventory: Path) -> str:
@@ -162,6 +177,17 @@ def test_replaced_host_does_not_rejoin(inventory: Path, hosts: Mapping[str, Host
     assert_ok(run_playbook("reset", "--limit=e2", "--extra-vars=reset_confirmed=true", inventory=inventory))
     assert not hosts["e2"].file("/etc/systemd/system/etcd.service").exists
     assert member_roles(etcdctl, "e1") == all_voters(["e1", "e3", "e4"])
+
+
+def test_missing_record_costs_no_member(inventory: Path, tmp_path: Path, etcdctl: Callable[..., str]) -> None:
+    outdated = link_inventory(inventory, tmp_path / "outdated", exclude=["etcd_replaced.txt"])
+    reset = run_playbook("reset", "--limit=e4", "--extra-vars=reset_confirmed=true", inventory=outdated)
+    assert "e4 is a healthy member of etcd, but not in the inventory" in reset.flat_output, reset.last_lines
+    site = run_playbook("site", inventory=outdated)
+    assert "e2 was not added, because e4 is a member of etcd" in site.flat_output, site.last_lines
+    assert member_roles(etcdctl, "e1") == all_voters(["e1", "e3", "e4"])
+    # The run has installed programs and certificates there.
+    assert_ok(run_playbook("reset", "--limit=e2", "--extra-vars=reset_confirmed=true", inventory=inventory))
 
 
 def test_replacement_without_a_spare_is_refused(inventory: Path, etcdctl: Callable[..., str], hosts: Mapping[str, Host]) -> None:

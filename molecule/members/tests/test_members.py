@@ -35,6 +35,12 @@ def liveness(addresses: Mapping[str, str], etcd_client: ssl.SSLContext) -> Mappi
     return liveness_checks(addresses, THREE, client=etcd_client)
 
 
+def test_preview_of_new_masters_waits_for_nothing(inventory: Path, tmp_path: Path) -> None:
+    grown = inventory_with_groups(inventory, tmp_path / "grown", {"etcd": THREE, "masters": THREE})
+    run = assert_ok(run_playbook("site", "--check", "--diff", inventory=grown))
+    assert "Promote w1 when it has caught up" in run.flat_output
+
+
 def test_next_run_promotes_a_learner_after_a_killed_run(
     three_members: Path, api: Api, hosts: Mapping[str, Host], addresses: Mapping[str, str], etcdctl: Callable[..., str]
 ) -> None:
@@ -68,6 +74,19 @@ def test_member_without_data_is_replaced(
     after = member_ids(etcdctl, "m1")
     assert member_roles(etcdctl, "w1") == all_voters(THREE)
     assert {name: after[name] == before[name] for name in after} == {"m1": True, "m2": True, "w1": False}
+
+
+@pytest.mark.long
+def test_data_directory_stays_on_its_own_disk(three_members: Path, hosts: Mapping[str, Host], etcdctl: Callable[..., str]) -> None:
+    run_command(
+        hosts["m1"], "systemctl stop etcd && mv /var/lib/etcd /var/lib/disk && mkdir /var/lib/disk/lost+found && ln -s disk /var/lib/etcd"
+    )
+    assert_ok(run_playbook("site", "--check", inventory=three_members))
+    assert_ok(run_playbook("site", inventory=three_members))
+    assert_ok(run_playbook("reset", "--limit=m1", "--extra-vars=reset_confirmed=true", inventory=three_members))
+    assert_ok(run_playbook("site", inventory=three_members))
+    assert member_roles(etcdctl, "m1") == all_voters(THREE)
+    run_command(hosts["m1"], "test -L /var/lib/etcd && cd /var/lib/disk && ls -d lost+found member/wal etcd.backup-*/member/wal")
 
 
 def test_first_host_of_all_groups_is_replaced_by_an_empty_one(

@@ -43,7 +43,7 @@ def forget_replacements(inventory: Inventory, *, folder: str) -> None:
 def with_expulsions(inventory: Inventory, *, folder: str, further: Iterable[str]) -> tuple[Inventory, list[Problem]]:
     """Add the recorded expelled hosts to the inventory, and those of this run."""
     try:
-        recorded = _expulsion.parse(_text(folder, _expulsion.FILE))
+        recorded = expulsions(folder)
     except (_local.LocalError, _record.RecordError) as error:
         return inventory, [
             Problem(
@@ -62,11 +62,22 @@ def with_expulsions(inventory: Inventory, *, folder: str, further: Iterable[str]
 
 
 def forget_expulsions(*, folder: str) -> None:
-    """Remove hosts from the record whose certificates have expired."""
-    recorded = _expulsion.parse(_text(folder, _expulsion.FILE))
-    left = _expulsion.unexpired(recorded, now=time.time())
+    """Remove hosts from the record whose certificates have expired long ago."""
+    recorded = expulsions(folder)
+    left = _expulsion.needed(recorded, now=time.time())
     if left != recorded:
         _local.write_private(str(Path(folder, _expulsion.FILE)), _expulsion.render(left).encode())
+
+
+def expulsions(folder: str) -> list[_expulsion.Expulsion]:
+    """All lines of the record of expelled hosts, also expired ones."""
+    return _expulsion.parse(_text(folder, _expulsion.FILE))
+
+
+def add_expulsions(new: Iterable[_expulsion.Expulsion], *, folder: str) -> None:
+    """Append lines to the record of expelled hosts. The comments of the user stay."""
+    lines = [*_text(folder, _expulsion.FILE).splitlines(), *map(str, new)]
+    _local.write_private(str(Path(folder, _expulsion.FILE)), "".join(f"{line}\n" for line in lines).encode())
 
 
 def _text(folder: str, name: str) -> str:

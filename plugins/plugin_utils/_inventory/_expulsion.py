@@ -4,7 +4,7 @@
 """Private to quorate.kubernetes: the record of expelled hosts, whose keys an attacker may have.
 
 Kubernetes cannot revoke a certificate. So API servers refuse the users of an expelled host until its certificates have expired. A file beside the
-inventory records when that is.
+inventory records when that is. Each master has a copy of its lines, so a missing or outdated file lifts no denial.
 """
 
 from __future__ import annotations
@@ -60,6 +60,28 @@ def render(expulsions: Iterable[Expulsion]) -> str:
 def unexpired(expulsions: Iterable[Expulsion], *, now: float) -> list[Expulsion]:
     """Expulsions whose certificates may still be valid."""
     return [one for one in expulsions if one.end > stamp(now)]
+
+
+def needed(expulsions: Iterable[Expulsion], *, now: float) -> list[Expulsion]:
+    """Lines that the record has to keep. An expired one stays for a year, because it overrides the line of a master that has not got it yet."""
+    return [one for one in expulsions if max(one.time, one.end) > stamp(now - SHORTEST_DAYS * DAY)]
+
+
+def missing(recorded: Iterable[Expulsion], denied: Iterable[Expulsion], *, now: float, replaced: str, latest_end: str) -> list[Expulsion]:
+    """The denials of masters that still hold, and that the record lacks.
+
+    Args:
+        recorded: all lines of the record. One overrides a denial unless it is about an earlier expulsion.
+        denied: the denials that masters have. Those of earlier versions have no times.
+        now: the time.
+        replaced: when a rotation made the oldest CA that is still trusted; empty if there was none. Hosts expelled before have no valid certificate.
+        latest_end: the end for a denial without times.
+    """
+    known = {one.host: one.time for one in sorted(recorded, key=lambda one: one.time)}
+    latest = {one.host: one for one in sorted(denied, key=lambda one: (one.host, one.time, one.end))}
+    unknown = [one for one in latest.values() if one.host not in known or known[one.host] < one.time]
+    dated = [one if one.time else Expulsion(one.host, stamp(now), latest_end) for one in unknown]
+    return [one for one in unexpired(dated, now=now) if one.time >= replaced]
 
 
 def problems(hosts: Collection[str], expulsions: Iterable[Expulsion]) -> Iterator[Problem]:

@@ -6,8 +6,13 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Collection, Iterable
 from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion
+
+PATH = "/etc/kubernetes/kube-apiserver/authorization.yaml"
 
 USERS = {"system:node:{}": "system:nodes", "system:kube-proxy:{}": "quorate:kube-proxies", "system:flannel:{}": "quorate:flannel"}
 """Kubernetes users of each node, with their group, as in the certificates of the role pki."""
@@ -34,6 +39,17 @@ def authorization(hosts: Collection[str], *, unreachable: str) -> dict[str, Any]
         "kind": "AuthorizationConfiguration",
         "authorizers": [*webhook, {"type": "Node", "name": "node"}, {"type": "RBAC", "name": "rbac"}],
     }
+
+
+def denials(text: str) -> list[_expulsion.Expulsion]:
+    """The hosts that the file of a master refuses. Comments at its top have their lines of the record, except in files of earlier versions.
+
+    Only plain names are accepted, because they are written to the control node and to other masters.
+    """
+    comments = (_expulsion.LINE.fullmatch(line[2:]) for line in text.splitlines() if line.startswith("# "))
+    dated = {match[1]: _expulsion.Expulsion(*match.groups()) for match in comments if match}
+    undated = {name: _expulsion.Expulsion(name, "", "") for name in re.findall(r'"system:node:([^"]+)"', text)}
+    return [one for name, one in {**undated, **dated}.items() if re.fullmatch(r"[\w.:-]{1,253}", name, re.ASCII)]
 
 
 def _deny_webhook(hosts: Iterable[str], unreachable: str) -> dict[str, Any]:

@@ -43,6 +43,10 @@ class Kubeconfig:
     organizations: tuple[str, ...]
     trusted: str
 
+    @property
+    def servers(self) -> tuple[str, ...]:
+        return (self.server, *(server for _name, server in self.others))
+
 
 def render(wanted: Kubeconfig, *, certificate: str, key: str) -> str:
     """Content of the file."""
@@ -125,6 +129,15 @@ def renewal(
     end = _plan.expiry_reason(content, issuer, days=content.days, renew_before_days=renew_before_days, now=now)
     # Somebody may have renamed the user in the file.
     return (dataclasses.replace(there, common_name=content.common_name), [f"its certificate {end}"]) if end else None
+
+
+def other_cluster(wanted: Kubeconfig, text: Optional[bytes], authorities: Iterable[x509.Certificate]) -> str:
+    """The server in a file that gives access to another cluster: it has another CA and none of the wanted servers. Otherwise empty."""
+    try:
+        there, content = read(text, authorities)
+    except UnusableError:
+        return ""
+    return "" if content.issuer or set(there.servers) & set(wanted.servers) else there.server
 
 
 def expiry_day(text: Optional[bytes]) -> str:

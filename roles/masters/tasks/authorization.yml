@@ -4,8 +4,8 @@
   quorate.kubernetes.builtin:
     module: copy
     arguments:
-      content: "{{ __masters_authorization | to_nice_yaml(indent=2) }}"
-      dest: /etc/kubernetes/kube-apiserver/authorization.yaml
+      content: "{{ __masters_authorization_file }}"
+      dest: "{{ __masters_authorization_path }}"
       owner: kube-apiserver
       group: kube-apiserver
       mode: "0600"

@@ -1,4 +1,18 @@
 ---
+# A new master has to refuse the same hosts as the others, also if expelled_hosts.txt is missing.
+- name: Read which hosts the masters outside of the limit refuse
+  quorate.kubernetes.builtin:
+    module: slurp
+    arguments:
+      src: "{{ __masters_authorization_path }}"
+  delegate_to: "{{ item }}"  # the limit leaves it out
+  loop: "{{ cluster_topology.masters | reject('in', lookup('quorate.kubernetes.plan', 'survey.hosts')) | list }}"
+  when: ansible_limit is defined and not ansible_facts.host_observation.contents.get(__masters_authorization_path)
+  # That master may be lost, or new too.
+  ignore_unreachable: true
+  ignore_errors: true  # it may not have the file yet
+  register: __masters_read
+
 - name: Start the control plane
   quorate.kubernetes.components:
     components: "{{ __masters_components }}"

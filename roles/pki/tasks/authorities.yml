@@ -7,3 +7,6 @@
     key_type: "{{ pki_key_type }}"
     # Hosts that may have certificates of these CAs. Unused spares have none.
     hosts: "{{ cluster_topology.in_use }}"
+    kubeconfig: "{{ pki_admin_kubeconfig or omit }}"
+    # The playbook restore sets it.
+    restores: "{{ __pki_restores | default(false) }}"

@@ -42,6 +42,24 @@
     quiet: true
   when: __reset_leaves_etcd and not reset_force | bool
 
+# A spare may have replaced a member, although etcd_replaced.txt is missing or outdated.
+- name: Look for a member of etcd that the inventory does not know
+  quorate.kubernetes.etcd_info:
+    required: false
+  register: __reset_own_member
+  when: inventory_hostname not in cluster_topology.etcd and __reset_staying_etcd | length > 0 and not reset_force | bool
+
+- name: Check that no such member is reset
+  ansible.builtin.assert:
+    that: __reset_own_member.members | map(attribute='name') | select('in', __reset_staying_names) | list | length == 0
+    fail_msg: >-
+      Nothing was changed. {{ inventory_hostname }} is a healthy member of etcd, but not in the inventory. If it has replaced a member, bring back the
+      current etcd_replaced.txt beside the inventory. Otherwise put it into the group etcd. To reset it anyway, add -e reset_force=true
+    quiet: true
+  vars:
+    __reset_staying_names: "{{ __reset_staying_etcd | map('extract', cluster_topology.hosts, 'name') | list }}"
+  when: __reset_own_member.reachable | default(false)
+
 - name: Check the remaining API servers
   quorate.kubernetes.api_servers_info:
     servers: "{{ __reset_servers }}"
@@ -58,3 +76,22 @@
       whole cluster, or accept that the rest has no API server: -e reset_force=true
     quiet: true
   when: __reset_leaves_api and not reset_force | bool
+
+# The masters may have the last copy, and the certificates of these hosts are valid in a new cluster with the same CAs.
+- name: Record expelled hosts that only the masters know
+  ansible.builtin.lineinfile:
+    path: "{{ inventory_dir }}/expelled_hosts.txt"
+    line: "{{ item.value }}"
+    create: true
+    mode: "0600"
+  loop: "{{ __reset_expelled | dict2items | rejectattr('value', 'in', cluster_topology.expelled.values() | list) | list }}"
+  delegate_to: localhost  # a file of the control node
+  become: false
+  # One record for the cluster.
+  run_once: true
+  vars:
+    __reset_expelled: "{{ lookup('quorate.kubernetes.expelled_hosts', reset_pki_directory) }}"
+    ansible_connection: local
+    # As a variable too, because a variable of the inventory has precedence over the keyword.
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"

@@ -38,7 +38,17 @@ __masters_admission_config:
 __masters_admission_settings: "{{ __masters_admission_plugin_config | quorate.kubernetes.merge_settings(masters_admission_config) }}"
 
 # Node and RBAC. Before them comes a webhook that denies expelled hosts.
-__masters_authorization: "{{ cluster_topology.expelled | list | quorate.kubernetes.authorization_config(unreachable=__masters_unreachable_path) }}"
+__masters_authorization: "{{ __masters_expelled | list | quorate.kubernetes.authorization_config(unreachable=__masters_unreachable_path) }}"
+__masters_expelled: "{{ lookup('quorate.kubernetes.expelled_hosts', masters_pki_directory, files=__masters_other_files) }}"
+__masters_other_files: "{{ __masters_read.results | default([]) | selectattr('content', 'defined') | map(attribute='content') | map('b64decode') | list }}"
+
+# The comments are the copy of expelled_hosts.txt that each master keeps. They say until when a later run has to keep a denial.
+__masters_authorization_path: /etc/kubernetes/kube-apiserver/authorization.yaml
+__masters_authorization_file: |-
+  {% for line in __masters_expelled.values() %}
+  # {{ line }}
+  {% endfor %}
+  {{ __masters_authorization | to_nice_yaml(indent=2) }}
 
 # The webhook needs a kubeconfig, but it is never called. Port 1 is closed.
 __masters_unreachable_path: /etc/kubernetes/kube-apiserver/unreachable.kubeconfig

@@ -102,3 +102,14 @@ def test_renewal_only_keeps_the_user_of_the_certificate(node: ControlNode) -> No
     with mock.patch.object(time, "time", return_value=time.time() + _plan.DAY):
         assert node.run(renew_only=True)["changed"]
     assert yaml.safe_load(node.path.read_bytes())["users"][0]["name"] == "anna"
+
+
+def test_kubeconfig_of_another_cluster_is_kept(node: ControlNode, tmp_path: Path) -> None:
+    node.run()
+    assert "warnings" not in node.run(server="https://192.0.2.2:6443"), "the same CA with another server"
+    first = node.path.read_bytes()
+    other = ControlNode(tmp_path / "staging")
+    [warning] = other.run(path=str(node.path), server="https://198.51.100.1:6443")["warnings"]
+    [backup] = tmp_path.glob("anna.kubeconfig.backup-*.bak")
+    assert "another cluster, at https://192.0.2.2:6443" in warning
+    assert (backup.read_bytes(), backup.stat().st_mode & 0o777) == (first, 0o600)

@@ -1,0 +1,62 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: tells whether a folder on the control node belongs to the cluster of this run, or to another one.
+
+Names prove little, because most clusters have the default name, and a copied inventory has the same host names.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+from collections.abc import Iterable, Mapping
+
+FILE = ".cluster.json"
+"""Ansible does not read it as inventory, and archives of the CAs leave it out. So CAs from an archive can be used on any hosts."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Owner:
+    """A cluster that uses a folder.
+
+    Attributes:
+        name: its name.
+        inventory: the real path of its inventory file; empty if unknown.
+        machines: for the address of each master and member of etcd, where Ansible connects to it; empty if unknown. Two private networks may have
+            the same addresses.
+    """
+
+    name: str
+    inventory: str
+    machines: Mapping[str, str]
+
+    def __str__(self) -> str:
+        source = f" of {self.inventory}" if self.inventory else ""
+        return f"the cluster {self.name}{source} on {', '.join(sorted(self.machines))}"
+
+    def shares_a_machine(self, other: Owner) -> bool:
+        return any(_may_be_equal(target, other.machines[address]) for address, target in self.machines.items() if address in other.machines)
+
+    def is_same(self, other: Owner) -> bool:
+        """A cluster stays the same if it keeps a machine. On other machines it has to keep its name and its inventory file."""
+        return self.shares_a_machine(other) or (self.name == other.name and _may_be_equal(self.inventory, other.inventory))
+
+
+def _may_be_equal(one: str, other: str) -> bool:
+    return one == other or not one or not other
+
+
+def parse(content: bytes) -> list[Owner]:
+    """The clusters in a file. A damaged file has none."""
+    try:
+        return [
+            Owner(str(one["name"]), str(one["inventory"]), {str(address): str(target) for address, target in one["machines"].items()})
+            for one in json.loads(content)
+        ]
+    except (AttributeError, KeyError, TypeError, ValueError):
+        return []
+
+
+def render(owners: Iterable[Owner]) -> bytes:
+    return json.dumps([dataclasses.asdict(one) for one in owners], indent=1, sort_keys=True).encode() + b"\n"

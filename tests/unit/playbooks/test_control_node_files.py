@@ -1,0 +1,87 @@
+"""The roles that read and write the files beside an inventory, with several inventories. No host is contacted."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _authorization
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply
+
+ROOT = Path(__file__).resolve().parents[3]
+
+
+def role(name: str, tasks: str) -> dict[str, Any]:
+    return {"import_role": {"name": f"quorate.kubernetes.{name}", "tasks_from": tasks}}
+
+
+def refusing(host: str) -> dict[str, Any]:
+    """A task that makes all hosts look like masters that refuse a host."""
+    line = f"{host} expelled at 2026-11-21T12:00:00Z, its certificates end by 2999-11-21T12:00:00Z"
+    observation = {"run": "{{ cluster_topology.run }}", "contents": {_authorization.PATH: f"# {line}\n"}}
+    return {"set_fact": {"host_observation": observation, "cacheable": True}}
+
+
+AUTHORITIES = {**role("pki", "authorities"), "run_once": True}
+KUBECONFIG = {**role("pki", "kubeconfig"), "run_once": True}
+
+
+def run(inventory: Path, *tasks: dict[str, Any], network: str = "192.0.2") -> tuple[int, str]:
+    groups = {"masters": {"m1": {"ansible_host": f"{network}.1"}}, "workers": {"w1": {"ansible_host": f"{network}.2"}}}
+    inventory.write_text(yaml.safe_dump({name: {"hosts": hosts} for name, hosts in groups.items()}), encoding="utf-8")
+    plays = [{"hosts": "localhost:all", "tasks": [role("cluster", "check")]}, {"hosts": "all", "tasks": list(tasks)}]
+    folder = inventory.parent.parent
+    (folder / "play.yml").write_text(yaml.safe_dump([{**play, "gather_facts": False} for play in plays]), encoding="utf-8")
+    done = subprocess.run(
+        [sys.executable, "-m", "ansible", "playbook", "-i", str(inventory), "play.yml"],
+        env={**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"), "ANSIBLE_SSH_EXECUTABLE": "false"},
+        cwd=folder,
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    return done.returncode, " ".join((done.stdout + done.stderr).split())
+
+
+@pytest.fixture
+def folder(tmp_path: Path) -> Path:
+    """The folder of an inventory, with CAs."""
+    settings = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+    _authority_apply.AuthorityMaker(_authority.AuthorityStore(str(tmp_path / "prod/pki")), settings).carry_out()
+    return tmp_path / "prod"
+
+
+def test_second_cluster_is_refused_and_the_first_one_can_move(folder: Path, tmp_path: Path) -> None:
+    code, output = run(folder / "hosts.yml", AUTHORITIES, KUBECONFIG)
+    assert code == 0, output
+    shutil.copytree(folder, tmp_path / "copy")
+    for second in (folder / "staging.yml", tmp_path / "copy/hosts.yml"):
+        code, output = run(second, AUTHORITIES, KUBECONFIG, network="198.51.100")
+        assert code != 0
+        assert "belong to the cluster kubernetes" in output
+        assert "198.51.100" not in (second.parent / "admin.kubeconfig").read_text(encoding="utf-8")
+    for inventory, restores in ((folder / "hosts.yml", False), (tmp_path / "copy/hosts.yml", True)):
+        code, output = run(inventory, {**AUTHORITIES, "vars": {"__pki_restores": restores}}, network="198.51.100")
+        assert code == 0, output
+
+
+@pytest.mark.parametrize("task", [AUTHORITIES, {**role("reset", "preflight"), "vars": {"reset_confirmed": True}}], ids=["site", "reset"])
+def test_denial_of_a_master_returns_to_the_record(folder: Path, task: dict[str, Any]) -> None:
+    code, output = run(folder / "hosts.yml", refusing("w9"), task)
+    assert code == 0, output
+    assert (folder / "expelled_hosts.txt").read_text(encoding="utf-8").startswith("w9 expelled at 2026-11-21")
+
+
+def test_expelled_host_in_an_inventory_without_the_record_is_refused(folder: Path) -> None:
+    code, output = run(folder / "hosts.yml", refusing("w1"), AUTHORITIES)
+    assert code != 0
+    assert "The masters refuse hosts of the inventory" in output
+    assert not (folder / "expelled_hosts.txt").exists()
