@@ -37,14 +37,14 @@ def check_authorities(
         observed: the observation of each host.
         kubeconfig: path of the kubeconfig of the administrator. It tells whose CAs they are if the folder has no record yet.
     """
-    own = this_cluster(variables)
-    if own is None or not store.exists("kubernetes"):
+    if not store.exists("kubernetes"):
         return []
     evidence = store.path(_owner.FILE)
     former = next(iter(_read(store.directory)), None)
     if former is None and kubeconfig:
         evidence, former = kubeconfig, _of_kubeconfig(kubeconfig, store)
-    if former is None or own.shares_a_machine(former):
+    own = this_cluster(variables) if former else None
+    if former is None or own is None or own.shares_a_machine(former):
         return []
     if own.is_same(former) or _is_in_use(store, variables["cluster_topology"], observed):
         return [
