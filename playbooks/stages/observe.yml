@@ -16,6 +16,8 @@
       ansible.builtin.import_role:
         name: quorate.kubernetes.cluster
         tasks_from: check
+      vars:
+        __cluster_observes: inventory
 
 - name: Observe every host
   import_playbook: observe_hosts.yml

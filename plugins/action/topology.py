@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import dataclasses
+import os
 import uuid
 from collections.abc import Iterable, Mapping
 from pathlib import Path
@@ -13,20 +15,24 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, merge, render
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import SHOWN_PROBLEMS, Problem, merge, render
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
     _arguments,
     _authority_check,
+    _expressions,
     _facts,
     _inventory_files,
+    _inventory_folder,
     _inventory_reader,
     _inventory_records,
+    _inventory_sources,
     _run_lock,
     _setting_checks,
     _templates,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _variables as _deprecated_variables
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks, _group_checks, _other_tools
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._topology import problems, topology
 
@@ -46,12 +52,12 @@ SECOND_PLAYBOOK = (
 
 def _refusal(found: list[Problem], *, hosts: list[str]) -> dict[str, Any]:
     entries = merge(found, all_hosts=hosts)
-    return {"failed": True, "msg": render(entries), "failure": {"problems": entries}}
+    return {"failed": True, "msg": render(entries), "failure": {"problems": entries[:SHOWN_PROBLEMS]}}
 
 
-def _is_second(hosts: Iterable[str], hostvars: Any, *, run: str) -> bool:
+def _is_second(variables: Iterable[Mapping[str, Any]], *, run: str) -> bool:
     """Whether another playbook of the collection has already run in this process."""
-    topologies = (_ansible.raw_variables(hostvars, host).get("cluster_topology") for host in hosts)
+    topologies = (own.get("cluster_topology") for own in variables)
     return any(isinstance(topology, Mapping) and topology.get("run") != run for topology in topologies)
 
 
@@ -70,25 +76,33 @@ class ActionModule(ActionBase):
         arguments = _arguments.validated(self, ARGUMENT_SPEC)
         groups = {name: list(hosts) for name, hosts in task_vars["groups"].items()}
         hosts = sorted({host for name in GROUPS for host in groups.get(name, ())})
+        if too_many := _group_checks.size_problems(hosts):
+            return {**result, **_refusal(too_many, hosts=hosts)}
         # First, because all other checks would read the facts in place of the variables.
         if shadowing := _facts.problems(task_vars["hostvars"], dict.fromkeys([*hosts, "localhost"])):
             return {**result, **_refusal(shadowing, hosts=hosts)}
-        if _is_second(hosts, task_vars["hostvars"], run=arguments["run"]):
+        variables = {host: _ansible.raw_variables(task_vars["hostvars"], host) for host in hosts}
+        if _is_second(variables.values(), run=arguments["run"]):
             return {**result, "failed": True, "msg": SECOND_PLAYBOOK}
-        folders = {host: _ansible.raw_variables(task_vars["hostvars"], host).get("inventory_dir") or "" for host in hosts}
-        folder = next(iter(folders.values()), "")
-        inventory, settings, found = _inventory_reader.read(
-            groups, hosts=hosts, templar=self._templar, task_vars=task_vars, again=bool(arguments["run"])
-        )
+        read, folder, found = self._read(groups, variables=variables, task_vars=task_vars, again=bool(arguments["run"]))
+        # Other problems would follow from these, and their remedies would be wrong.
+        if found := found or _group_checks.several_clusters(read.inventory):
+            return {**result, **_refusal(found, hosts=hosts)}
+        settings = read.settings
+        own_groups, found = _group_checks.without_foreign_leaving(groups, settings.values)
+        inventory = dataclasses.replace(read.inventory, groups=own_groups)
         inventory, replacement_problems = _inventory_records.with_replacements(inventory, folder=folder, further=arguments["replaced"])
         inventory, expulsion_problems = _inventory_records.with_expulsions(inventory, folder=folder, further=arguments["expelled"])
         found += [
             *replacement_problems,
             *expulsion_problems,
-            *_inventory_files.folder_problems(folders),
-            *_inventory_files.ignored_file_problems(folder),
+            *read.problems,
+            *([] if arguments["run"] else self._unread_files(groups, variables=variables, task_vars=task_vars)),
+            *_inventory_folder.authority_problems(settings, folder=folder),
             *_authority_check.problems(settings, folder=folder),
             *problems(inventory),
+            *_flag_checks.problems(inventory),
+            *_other_tools.problems(inventory, found=read.of_other_tools, given=settings.given),
         ]
         found += _setting_checks.problems(
             settings,
@@ -98,6 +112,8 @@ class ActionModule(ActionBase):
             tasks_problem=self._tasks_problem,
         )
         _deprecated_variables.warn(settings.given.values())
+        if warnings := [*read.warnings, *_flag_checks.warnings(inventory)]:
+            result["warnings"] = warnings[:SHOWN_PROBLEMS]
         if found:
             return {**result, **_refusal(found, hosts=hosts)}
         if arguments["lock"] and folder and not self._task.check_mode:
@@ -107,7 +123,56 @@ class ActionModule(ActionBase):
             _inventory_records.forget_replacements(inventory, folder=folder)
             _inventory_records.forget_expulsions(folder=folder)
         # Cached facts of earlier runs have another ID and are ignored.
-        return {**result, "changed": False, "topology": {**topology(inventory).as_fact(), "run": arguments["run"] or uuid.uuid4().hex}}
+        fact = {**topology(inventory).as_fact(), "directory": folder, "run": arguments["run"] or uuid.uuid4().hex}
+        moved = {host: ["inventory_dir"] for host, own in variables.items() if own.get("inventory_dir") != folder}
+        converted = {host: [*moved.get(host, ()), *read.converted.get(host, ())] for host in sorted({*moved, *read.converted})}
+        return {**result, "changed": False, "topology": fact, "converted": converted}
+
+    def _read(
+        self, groups: Mapping[str, list[str]], *, variables: Mapping[str, Mapping[str, Any]], task_vars: Mapping[str, Any], again: bool
+    ) -> tuple[_inventory_reader.Read, str, list[Problem]]:
+        """The variables, the folder of the cluster, and the problems that make all other checks pointless."""
+        sources = task_vars.get("ansible_inventory_sources") or []
+        folders = {host: _inventory_folder.of_host(own, templar=self._templar) for host, own in variables.items()}
+        folder, found = _inventory_folder.find(folders, groups=groups, sources=sources)
+        reader = _inventory_reader.Reader(templar=self._templar, task_vars=task_vars, of_play=_ansible.play_names(self._task), again=again)
+        read = reader.read(groups, variables=variables, folder=folder)
+        if not folder:
+            folder, found = _inventory_folder.from_settings(read.settings)
+            read = reader.read(groups, variables=variables, folder=folder)
+        unparsed = _inventory_sources.problems(
+            sources,
+            parsed=_ansible.parsed_sources(task_vars["hostvars"]),
+            used={str(own.get("inventory_file")) for own in variables.values()},
+            unset=set(_expressions.known().specs).difference(*variables.values(), *read.settings.given.values()),
+        )
+        return read, folder, [*unparsed, *found]
+
+    def _unread_files(
+        self, groups: Mapping[str, list[str]], *, variables: Mapping[str, Mapping[str, Any]], task_vars: Mapping[str, Any]
+    ) -> list[Problem]:
+        """Files in group_vars and host_vars that Ansible does not read."""
+        read = _inventory_files.vars_folders(task_vars.get("ansible_inventory_sources") or [])
+        # Ansible reads those beside a playbook only for the plays of this file, and not for the playbooks that it imports.
+        playbooks = [os.path.dirname(os.path.abspath(path)) for path in _ansible.command_line().get("args") or () if os.path.isfile(path)]
+        project = [os.getcwd()] if any(Path(folder).parent == Path.cwd() for folder in read) else []
+        of_hosts = {_inventory_folder.of_host(own, templar=self._templar) for own in variables.values()}
+        others = {*playbooks, *project, *of_hosts} - {"", task_vars.get("playbook_dir")}
+
+        def lost(path: Path) -> list[str]:
+            try:
+                content = self._loader.load_from_file(str(path))
+                return _inventory_files.lost_variables(
+                    content, declared=_expressions.known().specs, variables=[task_vars, *variables.values()]
+                )
+            except AnsibleError:
+                return []
+
+        used = [name for name, members in groups.items() if not variables.keys().isdisjoint(members)]
+        return [
+            *(problem for folder in read for problem in _inventory_files.ignored_file_problems(folder)),
+            *_inventory_files.unread_problems(read=read, others=others, groups=used, hosts=variables, lost=lost),
+        ]
 
     def _tasks_problem(self, path: str) -> str:
         """Why a path is no tasks file; empty if it is one."""

@@ -14,6 +14,11 @@ from typing import Any
 SHOWN_HOSTS = 4
 SHOWN_CHARACTERS = 120
 LONGEST_LINE = 300
+SHOWN_PROBLEMS = 20
+SHOWN_ALIKE = 5
+LONGEST_PROBLEM = 600
+# What differs between the same mistake on two hosts: values, and words with a digit, such as names and addresses.
+PARTICULAR = re.compile(r'"(?:[^"\\]|\\.)*("|$)|[\w.-]*\d[\w.-]*')
 PLAIN = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
 
 
@@ -69,24 +74,44 @@ def merge(problems: Iterable[Problem], *, all_hosts: Collection[str]) -> list[di
     hosts: dict[tuple[str, str, str], set[str]] = {}
     for problem in problems:
         hosts.setdefault((problem.place, problem.what, problem.remedy), set()).update(problem.hosts)
-    entries = [{"where": _where(place, names, all_hosts), "what": what, "remedy": remedy} for (place, what, remedy), names in hosts.items()]
+    alike: dict[tuple[str, str, str], list[tuple[str, str, str]]] = {}
+    for place, what, remedy in sorted(hosts):
+        alike.setdefault((place, _kind(what), _kind(remedy)), []).append((place, what, remedy))
+    everyone, entries = set(all_hosts), []
+    for same in alike.values():
+        # The same mistake with another value on each host is shown by one example.
+        for keys in [same] if len(same) > SHOWN_ALIKE else [[key] for key in same]:
+            place, what, remedy = keys[0]
+            more = f" (and {len(keys) - 1} more like it)" if len(keys) > 1 else ""
+            where = _where(place, {host for key in keys for host in hosts[key]}, everyone)
+            entries.append({"where": where, "what": _short(what) + more, "remedy": _short(remedy)})
     return sorted(entries, key=lambda entry: (entry["where"], entry["what"], entry["remedy"]))
 
 
-def _where(place: str, hosts: set[str], all_hosts: Collection[str]) -> str:
+def _kind(text: str) -> str:
+    return PARTICULAR.sub("", _short(text))
+
+
+def _short(text: str) -> str:
+    return text if len(text) <= LONGEST_PROBLEM else text[: LONGEST_PROBLEM - 3] + "..."
+
+
+def _where(place: str, hosts: set[str], all_hosts: set[str]) -> str:
     if not hosts:
         return place or "inventory"
     if len(hosts) == 1:
         return f"host {show_name(min(hosts))}"
-    if hosts >= set(all_hosts):
+    if hosts >= all_hosts:
         return "all hosts"
     return f"hosts {show_hosts(hosts)}"
 
 
 def render(entries: Collection[dict[str, str]]) -> str:
-    """Format all problems as one message."""
+    """Format the problems as one message. It shows the first C(SHOWN_PROBLEMS)."""
     count = "1 problem" if len(entries) == 1 else f"{len(entries)} problems"
     lines = [f"The inventory cannot be used: {count}. No host has been contacted, nothing has been changed."]
-    for number, entry in enumerate(entries, start=1):
+    for number, entry in enumerate(list(entries)[:SHOWN_PROBLEMS], start=1):
         lines += [f"{number:>3}. {entry['where']}: {entry['what']}", f"     -> {entry['remedy']}"]
+    if len(entries) > SHOWN_PROBLEMS:
+        lines.append(f"Correct these, and run again to see the other {len(entries) - SHOWN_PROBLEMS}.")
     return "\n".join(lines)

@@ -15,7 +15,8 @@ description:
   - Always reads all hosts of the groups C(masters), C(workers), C(etcd) and C(etcd_spares), regardless of the play and of C(--limit).
   - Checks the name, type and choices of each variable that a role of the collection declares in C(meta/argument_specs.yml).
   - Checks that templates and directories on the control node exist if variables refer to them.
-  - Reports variables that start with the name of a role but that no role declares, and suggests the correct name.
+  - Reports likely misspellings of these variables, and the names that other installers have for them. Other variables are not evaluated.
+  - Reports inventory files that Ansible has skipped or read only in part.
   - Reports all problems at once.
   - The module runs on the control node, once for all hosts. No host is contacted.
 extends_documentation_fragment:
@@ -67,6 +68,13 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+converted:
+  description:
+    - For each host, the variables that roles must not read as the inventory has them, such as a list in an INI file or an empty value.
+    - P(quorate.kubernetes.variable#lookup) returns their values.
+  returned: success
+  type: dict
+  sample: {m1: [masters_admission_plugins]}
 topology:
   description: The topology, as docs/architecture.md describes it.
   returned: success
@@ -216,6 +224,11 @@ topology:
       type: list
       elements: str
       sample: [m1, m2, m3, w1, w2]
+    directory:
+      description: Folder on the control node for the CAs, the lock, the records and the kubeconfig of the cluster.
+      returned: success
+      type: str
+      sample: /home/ada/inventory
     run:
       description: ID of the run. Facts of hosts count only if they were collected with it.
       returned: success
@@ -226,7 +239,7 @@ failure:
   type: dict
   contains:
     problems:
-      description: Each problem, sorted by place.
+      description: The first 20 problems, sorted by place.
       returned: failure
       type: list
       elements: dict

@@ -8,7 +8,7 @@ It only reads, and patches nothing. C(test_ansible.py) runs each function in a r
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from ansible import constants, context, template
@@ -31,6 +31,22 @@ def fact_names(hostvars: Any, name: str) -> frozenset[str]:
         return frozenset(manager._fact_cache.get(name) or ()).difference(manager.extra_vars)
     except KeyError:
         return frozenset()
+
+
+def extra_names(hostvars: Any) -> Collection[str]:
+    """The names of the extra variables (C(-e)). They win over all others."""
+    names: Collection[str] = hostvars._variable_manager.extra_vars.keys()
+    return names
+
+
+def play_names(task: Any) -> frozenset[str]:
+    """The names that C(vars) of a task, of its parents and of its play define. Their values do not tell them from those of the inventory."""
+    return frozenset({*task.get_play().get_vars(), *task.get_vars(), *task.get_include_params()})
+
+
+def parsed_sources(hostvars: Any) -> list[str]:
+    """The inventory files that Ansible has read to their end."""
+    return [str(source) for source in hostvars._inventory._inventory.processed_sources if source]
 
 
 def command_line() -> Mapping[str, Any]:

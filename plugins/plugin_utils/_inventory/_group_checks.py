@@ -5,39 +5,98 @@
 
 from __future__ import annotations
 
+import fnmatch
 import json
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import closest
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import distance
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts, show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _replacement
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _other_tools, _replacement, _text_values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS, LEAVING, LEAVING_ETCD, Inventory
 
-# Group names of other tools.
-OTHER_NAMES = {
-    "control_plane": "masters",
-    "controlplane": "masters",
-    "controllers": "masters",
-    "kube_control_plane": "masters",
-    "kube_master": "masters",
-    "kube_masters": "masters",
-    "kube_node": "workers",
-    "kube_nodes": "workers",
-    "node": "workers",
-    "nodes": "workers",
-    "agents": "workers",
-    "etcd_members": "etcd",
-}
+MOST_HOSTS = 6000
+"""Hosts in the groups of the cluster. Kubernetes supports 5,000 nodes."""
+
+FOREIGN = "cluster_foreign_groups"
+# They differ from a group of ours by one letter, but are no misspellings.
+WORDS = ("casters", "etc", "matters", "rasters")
 
 
 def problems(inventory: Inventory) -> Iterator[Problem]:
     """Problems with groups, and with variables that must be the same everywhere."""
+    if several := several_clusters(inventory):
+        yield from several
+        return
     yield from _group_problems(inventory)
     yield from _misspelt_groups(inventory)
     yield from _etcd_problems(inventory)
     yield from _spare_problems(inventory)
     yield from _differences(inventory)
+
+
+def size_problems(hosts: Collection[str]) -> list[Problem]:
+    """Whether there are too many hosts. It needs none of their variables."""
+    if len(hosts) <= MOST_HOSTS:
+        return []
+    what = f"the groups {', '.join(GROUPS)} have {len(hosts):,} hosts, but the limit is {MOST_HOSTS:,}. Kubernetes supports 5,000 nodes"
+    return [Problem(place="all hosts", what=what, remedy="Look for a mistake in a range of hosts, or build several clusters")]
+
+
+def several_clusters(inventory: Inventory) -> list[Problem]:
+    """Whether the inventory has several clusters. Advice on anything else would merge them."""
+    masters, workers = set(inventory.masters), set(inventory.workers)
+    names = {
+        name: hosts
+        for name, hosts in inventory.values("cluster_name").items()
+        if masters.intersection(hosts) and workers.intersection(hosts)
+    }
+    if len(names) < 2:
+        return []
+    shown = "; ".join(f"{show(json.loads(name))} on {show_hosts(hosts)}" for name, hosts in sorted(names.items()))
+    return [
+        Problem(
+            place="all hosts",
+            what=f"the inventory has several clusters: cluster_name is {shown}. A run takes all masters and workers for one, also with --limit",
+            remedy="Give each cluster an inventory folder of its own. If it is one cluster, set cluster_name in group_vars/all.yml only",
+        )
+    ]
+
+
+def without_foreign_leaving(
+    groups: Mapping[str, Sequence[str]], variables: Mapping[str, Mapping[str, Any]]
+) -> tuple[dict[str, Sequence[str]], list[Problem]]:
+    """The groups without those named like the groups of the playbook remove, if the inventory has them for other hosts."""
+    named = {
+        group: {name for own in variables.values() for name in _names(own.get(variable))}
+        for group, variable in ((LEAVING, "remove_hosts"), (LEAVING_ETCD, "remove_members"))
+    }
+    kept, found = dict(groups), []
+    for group in named:
+        others = set(groups.get(group, ())) - named[group]
+        if others:
+            kept[group] = [host for host in groups[group] if host not in others]
+        # The playbook remove would reset every host of the group.
+        if others and (any(named.values()) or others.intersection(variables)):
+            what = f"this name is reserved for the hosts that the playbook remove takes out of the cluster, but it has {show_hosts(others)}"
+            found.append(
+                Problem(place=f"group {group}", what=what, remedy="Rename the group. To remove hosts, run remove with -e remove_hosts=NAME")
+            )
+    return kept, found
+
+
+def _names(value: Any) -> list[str]:
+    return [name for item in (value if isinstance(value, list) else [value]) if item for name in _text_values.as_list(str(item))]
+
+
+def meant_group(name: str) -> str:
+    """The group of ours that another name certainly means; empty if there is none."""
+    written = name.lower().replace("-", "_")
+    if name in GROUPS or written in WORDS:
+        return ""
+    near = (group for group in GROUPS if abs(len(group) - len(written)) <= 1 and distance(written, group) <= 1)
+    return _other_tools.GROUPS.get(written) or next(near, "")
 
 
 def _group_problems(inventory: Inventory) -> Iterator[Problem]:
@@ -72,16 +131,18 @@ def _group_problems(inventory: Inventory) -> Iterator[Problem]:
 
 
 def _misspelt_groups(inventory: Inventory) -> Iterator[Problem]:
+    foreign = inventory.setting(FOREIGN) if FOREIGN in inventory.defaults else ()
     for name in sorted(inventory.groups):
-        meant = "" if name in (*GROUPS, LEAVING, LEAVING_ETCD, "all", "ungrouped") else OTHER_NAMES.get(name) or closest(name, GROUPS)
-        if not meant:
+        common = _other_tools.COMMON_GROUPS.get(name.lower().replace("-", "_"), "")
+        meant = meant_group(name) or ("" if inventory.groups.get(common) else common)
+        if not meant or any(fnmatch.fnmatchcase(name, pattern) for pattern in foreign):
             continue
         lost = sorted(set(inventory.groups[name]) - set(inventory.group(meant)))
         if lost:
             yield Problem(
                 place=f"group {show_name(name)}",
                 what=f"no group of quorate.kubernetes, and {show_hosts(lost)} not in {meant}",
-                remedy=f"Did you mean {meant}? Rename it, or put it below {meant} as a child; if it is something else, call it otherwise",
+                remedy=f"Did you mean {meant}? Rename it, or put it below {meant} as a child. If it is something else, add it to {FOREIGN}",
             )
 
 

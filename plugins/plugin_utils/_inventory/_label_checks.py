@@ -11,10 +11,18 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import l
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
-# kubelet does not start with a label of these domains, except for those below.
+# kubelet sets these labels of its node, and sets them back if somebody changes them.
+OF_KUBELET = ("kubernetes.io/arch", "kubernetes.io/hostname", "kubernetes.io/os", "beta.kubernetes.io/arch", "beta.kubernetes.io/os")
+
+# kubelet does not start with a label of these domains in its flags, except for those below. node_labels are set through the API.
 RESERVED_DOMAINS = ("kubernetes.io", "k8s.io")
 ALLOWED_DOMAINS = ("kubelet.kubernetes.io", "node.kubernetes.io")
-ALLOWED_LABELS = ("topology.kubernetes.io/zone", "topology.kubernetes.io/region")
+ALLOWED_LABELS = ("topology.kubernetes.io/zone", "topology.kubernetes.io/region", *OF_KUBELET)
+ALLOWED_OLD_LABELS = (
+    "beta.kubernetes.io/instance-type",
+    "failure-domain.beta.kubernetes.io/zone",
+    "failure-domain.beta.kubernetes.io/region",
+)
 
 
 def problems(inventory: Inventory) -> Iterator[Problem]:
@@ -32,7 +40,7 @@ def _placement_problems(inventory: Inventory, host: str) -> Iterator[Problem]:
         if label_value_problem(value):
             yield problem(f"{name} {show(value)} {label_value_problem(value)}")
     for key, value in inventory.of(host, "node_labels", {}).items():
-        reason = label_key_problem(key) or _reserved_label_problem(key)
+        reason = label_key_problem(key) or ("belongs to kubelet, which sets it itself" if key in OF_KUBELET else "")
         if reason:
             yield problem(f"the key {show(key)} in node_labels {reason}")
         if not isinstance(value, str):
@@ -44,12 +52,11 @@ def _placement_problems(inventory: Inventory, host: str) -> Iterator[Problem]:
             yield problem(f"{show(taint)} in node_taints {taint_problem(taint)}")
 
 
-def _reserved_label_problem(key: str) -> str:
+def kubelet_may_set(key: str) -> bool:
+    """Whether kubelet starts with this label in its flag C(--node-labels)."""
     domain = key.rpartition("/")[0]
 
     def below(domains: Sequence[str]) -> bool:
         return any(domain == parent or domain.endswith(f".{parent}") for parent in domains)
 
-    if key in ALLOWED_LABELS or not below(RESERVED_DOMAINS) or below(ALLOWED_DOMAINS):
-        return ""
-    return "belongs to Kubernetes: a kubelet that gives itself this label does not start"
+    return key in (*ALLOWED_LABELS, *ALLOWED_OLD_LABELS) or not below(RESERVED_DOMAINS) or below(ALLOWED_DOMAINS)

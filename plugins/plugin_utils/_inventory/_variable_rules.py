@@ -171,6 +171,8 @@ RULES: Mapping[str, Rule] = {
     "remove_drain_timeout": _WAIT,
     "reset_grace_period": _numbers("a number of seconds", 0, _WEEK),
     "rotate_token_seconds": _SECONDS,
+    "smoke_test_sample": _numbers("a number of nodes", 2),
+    "smoke_test_timeout": _WAIT,
     "status_backup_days": _numbers("a number of days", 1),
     "status_wait": _SECONDS,
     "upgrade_batch": _BATCH,

@@ -6,8 +6,8 @@
 Ansible checks the arguments of a role only when the role runs. It stops at the first host, and ignores misspelt names. This check covers all variables
 of all hosts before anything runs.
 
-It is stricter than C(ArgumentSpecValidator), which accepts "a,b" as a list, "a=b" as a mapping, and a list as text. That is right for a module, which gets
-the converted value. But roles read the variable as the inventory has it. Its messages also have the values of secrets, and no position in a list.
+C(ArgumentSpecValidator) is not used. It accepts a list as text, and splits the text C([a, b]) at its comma. Its messages also have the values of secrets,
+and no position in a list.
 """
 
 from __future__ import annotations
@@ -21,11 +21,14 @@ from ansible.module_utils.parsing.convert_bool import BOOLEANS, boolean
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import closest, distance
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _variable_rules
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values, _variable_rules
 
 # Variables that the collection sets during a run. This includes facts, which Ansible also makes variables by default.
 RUNTIME_NAMES = ("cluster_topology", "*_plan", "pki_authorities")
 FOREIGN = "cluster_foreign_variables"
+
+# For these variables null does not mean the default. It turns a file off, like the empty text.
+NULL_IS_NONE = ("artifacts_lock_file", "etcd_restore_path", "etcd_snapshot_destination", "node_firewall_networks", "status_directory")
 
 TYPES = {
     "str": "text",
@@ -36,6 +39,7 @@ TYPES = {
     "list": "a list",
     "dict": "a mapping of names to values",
 }
+EXAMPLES = {"list": "[a, b]", "dict": "{a: 1, b: 2}"}
 
 
 class VariableError(Exception):
@@ -56,6 +60,18 @@ class Declared:
     def default(self, name: str) -> Any:
         return self.specs[name].get("default")
 
+    def means_default(self, name: str, value: Any) -> bool:
+        """Whether a value is empty, and so stands for the default. An empty text is a value of its own where it can be one."""
+        if name not in self.specs or not (value is None or (isinstance(value, str) and not value)):
+            return False
+        spec = self.specs[name]
+        if value is None:
+            return name not in NULL_IS_NONE
+        if spec.get("type", "str") not in ("str", "path", "raw") or spec.get("choices"):
+            return True
+        is_needed = name.startswith("cluster_") or name.endswith(("_template", "_image", "pki_directory"))
+        return is_needed or any(_variable_rules.reasons(name, value))
+
 
 def declared(specifications: Mapping[str, Mapping[str, Any]]) -> Declared:
     """Collect the variables of all roles. `specifications` has the content of meta/argument_specs.yml by role."""
@@ -70,42 +86,62 @@ def declared(specifications: Mapping[str, Mapping[str, Any]]) -> Declared:
 
 @dataclasses.dataclass(frozen=True)
 class Checked:
-    """The valid variables of each host, converted to their type, and the problems with all others."""
+    """The valid variables of each host, converted to their type, and the problems with all others.
+
+    C(doubtful) are unknown names that start like ours, but are not close to one of them.
+    """
 
     values: Mapping[str, Mapping[str, Any]]
     problems: tuple[Problem, ...]
+    doubtful: tuple[str, ...] = ()
 
 
 def check(hosts: Mapping[str, Mapping[str, Any]], *, known: Declared) -> Checked:
     """Check the variables of each host."""
     values: dict[str, dict[str, Any]] = {}
     problems: list[Problem] = []
-    misspelt: dict[tuple[str, tuple[str, ...]], Optional[Problem]] = {}
+    # Hosts share the values of their groups, so each is checked once.
+    results: dict[tuple[str, int], tuple[Any, list[str]]] = {}
+    others: dict[tuple[str, tuple[str, ...]], list[str]] = {}
     for host, variables in hosts.items():
         fitting = values.setdefault(host, {})
-        foreign = _patterns(variables.get(FOREIGN), known=known)
+        foreign = foreign_patterns(variables, known=known)
         for name, value in variables.items():
-            if name in known.specs:
-                try:
-                    fitting[name] = coerce(value, spec=known.specs[name])
-                except VariableError as error:
-                    problems.append(_wrong(name, reason=str(error), host=host))
-                    continue
-                reasons = _variable_rules.reasons(name, fitting[name], default=known.default(name))
-                problems += [_wrong(name, reason=reason, host=host) for reason in reasons]
+            if name not in known.specs:
+                others.setdefault((name, foreign), []).append(host)
                 continue
-            if (name, foreign) not in misspelt:
-                misspelt[name, foreign] = unknown(name, known=known, foreign=foreign)
-            problem = misspelt[name, foreign]
-            if problem is not None:
-                problems.append(dataclasses.replace(problem, hosts=(host,)))
-    return Checked(values=values, problems=tuple(problems))
+            if (name, id(value)) not in results:
+                results[name, id(value)] = _checked(name, value, known=known)
+            result, reasons = results[name, id(value)]
+            if result is not _UNFIT:
+                fitting[name] = result
+            problems += [_wrong(name, reason=reason, host=host) for reason in reasons]
+    doubtful = set()
+    for (name, foreign), names in others.items():
+        if problem := unknown(name, known=known, foreign=foreign):
+            problems.append(dataclasses.replace(problem, hosts=tuple(names)))
+        elif name.startswith(known.prefixes) and not is_foreign(name, foreign):
+            doubtful.add(name)
+    return Checked(values=values, problems=tuple(problems), doubtful=tuple(sorted(doubtful)))
 
 
-def _patterns(value: Any, *, known: Declared) -> tuple[str, ...]:
-    if not isinstance(value, (list, tuple)):
-        value = known.default(FOREIGN) if FOREIGN in known.specs else ()
-    return tuple(str(item) for item in value or ())
+def _checked(name: str, value: Any, *, known: Declared) -> tuple[Any, list[str]]:
+    try:
+        result = coerce(value, spec=known.specs[name])
+    except VariableError as error:
+        return _UNFIT, [str(error)]
+    return result, list(_variable_rules.reasons(name, result, default=known.default(name)))
+
+
+def foreign_patterns(variables: Mapping[str, Any], *, known: Declared) -> tuple[str, ...]:
+    """The patterns of the variables that belong to something else. Those of a host add to the default."""
+    given = _text_values.as_list(variables.get(FOREIGN))
+    default = known.default(FOREIGN) if FOREIGN in known.specs else ()
+    return tuple(str(item) for item in (*default, *(given if isinstance(given, (list, tuple)) else ())))
+
+
+def is_foreign(name: str, patterns: Iterable[str]) -> bool:
+    return any(fnmatch.fnmatchcase(name, pattern) for pattern in (*RUNTIME_NAMES, *patterns))
 
 
 def _wrong(name: str, *, reason: str, host: str) -> Problem:
@@ -113,25 +149,34 @@ def _wrong(name: str, *, reason: str, host: str) -> Problem:
 
 
 def unknown(name: str, *, known: Declared, foreign: Iterable[str] = ()) -> Optional[Problem]:
-    """The problem with a variable that no role declares. None if it does not look like a variable of this collection."""
-    if any(fnmatch.fnmatchcase(name, pattern) for pattern in (*RUNTIME_NAMES, *foreign)):
+    """The problem with a variable that no role declares. None unless it is likely a misspelling of one that they do."""
+    meant = "" if is_foreign(name, foreign) else _meant(name, known=known)
+    if not meant:
         return None
-    ours = name.startswith(known.prefixes)
-    if not ours and not _nearly_ours(name, known=known):
-        return None
-    meant = closest(name, known.specs)
-    if not ours and not meant:
-        return None
-    advice = f"Did you mean {meant}? If not, remove it" if meant else "Remove it, or look for the name on the page of the role"
     return Problem(
         what=f"{show(name)[1:-1]} is no variable of quorate.kubernetes and would have no effect",
-        remedy=f"{advice}; if it belongs to something else, add it to {FOREIGN}",
+        remedy=f"Did you mean {meant}? If it belongs to something else, add it to {FOREIGN}",
     )
 
 
-def _nearly_ours(name: str, *, known: Declared) -> bool:
-    word = name.split("_")[0]
-    return any(distance(word, role.split("_")[0]) <= 1 for role in known.roles)
+def _meant(name: str, *, known: Declared) -> str:
+    words = name.lower().replace("-", "_").split("_")
+    if not any(distance(words[0], role.split("_")[0]) <= 1 for role in known.roles if abs(len(words[0]) - len(role.split("_")[0])) <= 1):
+        return ""
+    written = "_".join(words)
+    # Two letters make another word of a short one: node_role is no misspelling of node_zone.
+    allowed = 1 if len(written) - len(words[0]) < 10 else 2
+    near = [(distance(written, other), other) for other in known.specs if abs(len(written) - len(other)) <= allowed]
+    if near and min(near)[0] <= allowed:
+        return min(near)[1]
+    return next((other for other in sorted(known.specs) if _abbreviates(words, other.split("_"))), "")
+
+
+def _abbreviates(words: list[str], ours: list[str]) -> bool:
+    """Whether these are our words in another order, or their beginnings, as in pki_dir."""
+    return sorted(words) == sorted(ours) or (
+        len(words) == len(ours) and all(word == our or (len(word) > 2 and our.startswith(word)) for word, our in zip(words, ours))
+    )
 
 
 def coerce(value: Any, *, spec: Mapping[str, Any]) -> Any:
@@ -144,7 +189,10 @@ def coerce(value: Any, *, spec: Mapping[str, Any]) -> Any:
     result = _CONVERSIONS.get(wanted, _as_it_is)(value, spec)
     if result is _UNFIT:
         shown = "(secret)" if spec.get("no_log") else show(value)
-        raise VariableError(f" is {shown}, but {TYPES[wanted]} is needed")
+        hint = (
+            f", such as {EXAMPLES[wanted]}. With -e, quote a value that has spaces" if wanted in EXAMPLES and isinstance(value, str) else ""
+        )
+        raise VariableError(f" is {shown}, but {TYPES[wanted]} is needed{hint}")
     choices = spec.get("choices") or ()
     wrong = [item for item in (result if wanted == "list" else [result]) if choices and item not in choices]
     if wrong:
@@ -190,7 +238,15 @@ def _number(value: Any, spec: Mapping[str, Any]) -> Any:  # noqa: ARG001
         return _UNFIT
 
 
+def _from_text(value: Any, parse: Callable[[Any], Any]) -> Any:
+    parsed = parse(value)
+    if isinstance(value, str) and (reason := _text_values.size_problem(parsed)):
+        raise VariableError(f" {reason}")
+    return parsed
+
+
 def _list(value: Any, spec: Mapping[str, Any]) -> Any:
+    value = _from_text(value, _text_values.as_list)
     if not isinstance(value, (list, tuple)):
         return _UNFIT
     element = {**spec, "type": spec.get("elements", "raw"), "required": True, "choices": None}
@@ -204,6 +260,7 @@ def _list(value: Any, spec: Mapping[str, Any]) -> Any:
 
 
 def _mapping(value: Any, spec: Mapping[str, Any]) -> Any:
+    value = _from_text(value, _text_values.as_mapping)
     if not isinstance(value, Mapping):
         return _UNFIT
     options = spec.get("options")

@@ -42,6 +42,9 @@ cluster_allow_even_etcd: false
 # Keep them outside the folder of the inventory, because Ansible would read them as inventory.
 cluster_hooks: {}
 
-# Patterns of variables that start like those of the collection but belong to other roles.
+# Patterns of groups that look like a misspelt group of the collection, but are something else.
+cluster_foreign_groups: []
+
+# Patterns of variables that look like settings of the cluster, but belong to other roles. Yours are added to the default.
 cluster_foreign_variables:
   - node_exporter_*

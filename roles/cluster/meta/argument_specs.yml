@@ -97,8 +97,13 @@ argument_specs:
           after_drain:
             description: When the node is drained.
             type: path
+      cluster_foreign_groups:
+        description: Patterns of groups that look like a misspelt group of the collection, but are something else.
+        type: list
+        elements: str
+        default: []
       cluster_foreign_variables:
-        description: Patterns of variables that start like those of the collection but belong to other roles.
+        description: Patterns of variables that look like settings of the cluster, but belong to other roles. Yours are added to the default.
         type: list
         elements: str
         default:

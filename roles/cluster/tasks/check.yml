@@ -15,11 +15,20 @@
 
 # Not returned as ansible_facts by the action, because a fact cache would keep the topology for later runs.
 - name: Set the topology for every host
-  # The only fact that is set like this. See above.
+  # The only facts that are set like this. Besides the topology, they are the variables that had to be converted, such as lists in INI files.
   ansible.builtin.set_fact:
-    cluster_topology: "{{ __cluster_checked.topology }}"
-  # Sets it for all hosts of the play.
-  run_once: true
+    "{{ __cluster_variable }}": >-
+      {{ __cluster_checked.topology if __cluster_variable == 'cluster_topology'
+      else query('quorate.kubernetes.variable', __cluster_variable, topology=__cluster_checked.topology) | first }}
+  loop: "{{ ['cluster_topology'] + __cluster_converted.get(inventory_hostname, []) }}"
+  loop_control:
+    loop_var: __cluster_variable
+  # Sets it for all hosts of the play, unless hosts need values of their own.
+  run_once: "{{ __cluster_converted | length == 0 }}"
+  no_log: "{{ __cluster_converted | length > 0 }}"
+  vars:
+    # Ansible evaluates these keywords also if a condition skips the playbook.
+    __cluster_converted: "{{ __cluster_checked.converted | default({}) }}"
 
 - name: Begin the plan of the run with the hosts of each kind
   ansible.builtin.import_tasks: decide.yml
@@ -29,8 +38,8 @@
 - name: Check that no tag and no limit leaves out the run
   quorate.kubernetes.run_check:
     state: begun
-    # Playbooks without the stage verify set it.
-    needs: "{{ __cluster_needs | default(omit) }}"
+    # Playbooks that work on one kind of host set the first. The stage observe sets the second.
+    needs: "{{ __cluster_needs | default(__cluster_observes) | default(omit) }}"
   # One answer for all hosts.
   run_once: true
   tags: [always]

@@ -1,8 +1,7 @@
 ---
 # Folder of the CAs on the control node. By default in the folder of the inventory. Keep a backup, because it cannot be created again.
 # To use your own CAs, put ca.crt and ca.key into its folders kubernetes, etcd and front_proxy before the first run.
-# (localhost has no inventory_dir, so the default reads that of a host.)
-pki_directory: "{{ hostvars[cluster_topology.hosts | first].inventory_dir }}/pki"
+pki_directory: "{{ cluster_topology.directory }}/pki"
 
 # Passphrase that encrypts the keys in pki_directory. At least 16 characters. Keep it in a vault.
 pki_passphrase: ""
@@ -35,7 +34,7 @@ pki_renewal_failure_unit: ""
 pki_key_type: ecdsa-p256
 
 # Kubeconfig of the administrator on the control node, with its user and groups. RBAC gives the groups their rights, so you can revoke them.
-pki_admin_kubeconfig: "{{ hostvars[cluster_topology.hosts | first].inventory_dir }}/admin.kubeconfig"
+pki_admin_kubeconfig: "{{ cluster_topology.directory }}/admin.kubeconfig"
 pki_admin_name: admin
 pki_admin_groups:
   - quorate:admins
@@ -55,6 +54,6 @@ pki_user_role: edit
 
 # Encrypted archives of pki_directory, which the playbook backup saves: their folder, the number to keep, and their passphrase.
 # Without a passphrase no archive is saved. Keep the passphrase in another place than the archives.
-pki_archive_directory: "{{ hostvars[cluster_topology.hosts | first].inventory_dir }}/snapshots"
+pki_archive_directory: "{{ cluster_topology.directory }}/snapshots"
 pki_archive_keep: 7
 pki_archive_passphrase: "{{ pki_passphrase }}"

@@ -13,7 +13,7 @@ argument_specs:
         description:
           - Folder of the CAs on the control node. By default in the folder of the inventory. Keep a backup, because it cannot be created again.
         type: path
-        default: '{{ hostvars[cluster_topology.hosts | first].inventory_dir }}/pki'
+        default: '{{ cluster_topology.directory }}/pki'
       pki_passphrase:
         description:
           - Passphrase that encrypts the keys in O(pki_directory). At least 16 characters. Keep it in a vault.
@@ -97,7 +97,7 @@ argument_specs:
         description:
           - Kubeconfig of the administrator on the control node. By default in the folder of the inventory.
         type: path
-        default: '{{ hostvars[cluster_topology.hosts | first].inventory_dir }}/admin.kubeconfig'
+        default: '{{ cluster_topology.directory }}/admin.kubeconfig'
       pki_admin_name:
         description:
           - User name of the administrator, which the audit log shows.
@@ -146,7 +146,7 @@ argument_specs:
           - Folder on the control node for the encrypted archives of O(pki_directory), which the playbook backup saves.
           - By default that of the snapshots of etcd.
         type: path
-        default: '{{ hostvars[cluster_topology.hosts | first].inventory_dir }}/snapshots'
+        default: '{{ cluster_topology.directory }}/snapshots'
       pki_archive_keep:
         description:
           - Number of archives to keep there. V(0) keeps all.

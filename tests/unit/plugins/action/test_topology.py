@@ -16,6 +16,7 @@ import pytest
 import yaml
 
 import ansible_collections.quorate.kubernetes.plugins.action.topology as action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _expressions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply
 
 ROOT = Path(action.__file__).parents[2]  # the collection, below ansible_collections/quorate/kubernetes
@@ -457,3 +458,147 @@ def test_next_stage_of_a_run_has_its_own_plan(playbook: Playbook) -> None:
     assert run.code == 0, run.output
     assert "before: ['m1']" in run.output
     assert "after: [] ['m1', 'w1']" in run.output
+
+
+INI = "[masters]\nm1 ansible_ssh_host=192.0.2.11\n[workers]\nw1 ansible_host=192.0.2.21\n"
+
+
+def write(folder: Path, files: dict[str, str]) -> Path:
+    """Write files, and return the folder `inventory` among them."""
+    for name, text in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(text, encoding="utf-8")
+    return folder / "inventory"
+
+
+def showing(values: dict[str, str], *, roles: list[str]) -> str:
+    """A playbook that checks the inventory, and then shows expressions on each host with the variables of these roles."""
+    files = [str(path) for role in roles for path in sorted(ROOT.glob(f"roles/{role}/vars/**/*.yml"))]
+    loads = [{"import_role": {"name": f"quorate.kubernetes.{role}", "tasks_from": "main"}, "when": False} for role in roles]
+    shown = "{{ {'host': inventory_hostname, 'topology': {" + ", ".join(f"'{name}': {value}" for name, value in values.items()) + "}} }}"
+    play = {"hosts": "masters:workers", "gather_facts": False, "vars_files": files, "tasks": [*loads, {"debug": {"msg": shown}}]}
+    return yaml.safe_dump([yaml.safe_load(CHECK)[0], play], width=10**6)
+
+
+RENDERED = showing(
+    {
+        "unit": f"lookup('template', '{ROOT}/roles/masters/templates/kube-apiserver.service.j2')",
+        "admission": "__masters_admission_config",
+        "encrypted": "__masters_encrypted",
+        "pki": "[pki_directory, masters_pki_directory]",
+    },
+    roles=["masters", "pki"],
+)
+AS_TEXT = {
+    "masters_admission_plugins": "[AlwaysPullImages, PodNodeSelector]",
+    "masters_api_server_flags": '{"profiling": true, "audit-log-maxage": null}',
+    "masters_pod_security_exempt_namespaces": "kube-system,no",
+    "masters_encryption": "false",
+}
+
+
+def assert_converted(shown: dict[str, Any]) -> None:
+    assert (
+        "--enable-admission-plugins=NodeRestriction,DenyServiceExternalIPs,EventRateLimit,AlwaysPullImages,PodNodeSelector "
+        in shown["unit"]
+    )
+    assert ("--profiling=true" in shown["unit"], "audit-log-maxage" in shown["unit"]) == (True, False)
+    assert '"namespaces": ["kube-system", "no"]' in json.dumps(shown["admission"])
+    assert "secrets" not in shown["encrypted"]
+
+
+def test_roles_get_the_text_of_an_ini_file_converted(playbook: Playbook, tmp_path: Path) -> None:
+    variables = "".join(f"{name}={value}\n" for name, value in AS_TEXT.items())
+    own = (
+        "masters_api_server_flags: {v: '{{ nothing | default(omit) }}', event-ttl: '{{ masters_ready_timeout }}m', x: '{{ cluster_name }}'}"
+    )
+    files = {"inventory/hosts": f"{INI}[masters:vars]\n{variables}", "inventory/host_vars/w1.yml": own}
+    run = playbook.run(write(tmp_path, files), playbook=RENDERED)
+    assert run.code == 0, run.output
+    assert_converted(run.topologies["m1"])
+    assert "--advertise-address=192.0.2.11 " in run.topologies["m1"]["unit"]
+    other = run.topologies["w1"]["unit"]
+    assert [text in other for text in ("--event-ttl=90m", "--x=kubernetes", "--v=", "AlwaysPullImages")] == [True, True, False, False]
+
+
+def test_every_empty_variable_has_its_default_in_the_roles(playbook: Playbook) -> None:
+    known = _expressions.known()
+    set_by_playbooks = ("artifacts_state", "pki_renew_before_days", "upgrade_minor")
+    names = [name for name in known.specs if known.means_default(name, None) and name not in set_by_playbooks]
+    from_topology = ("node_address", "node_name", "node_labels", "node_taints", "node_zone", "node_region", "node_metrics", "node_logs")
+    read = {name: name for name in names if not name.startswith("cluster_") and name not in from_topology}
+    play = showing(read, roles=[role for role in known.roles if role != "cluster"])
+    one = {"masters": hosts("m1"), "workers": hosts("m1")}
+    empty, unset = (playbook.run({**one, "all": {"vars": given}}, playbook=play) for given in (dict.fromkeys(names), {}))
+    assert (empty.code, unset.code) == (0, 0), empty.output + unset.output
+    # Before ansible-core 2.19, a number that a template computes is a text.
+    as_text = [{name: str(value) for name, value in run.topologies["m1"].items()} for run in (empty, unset)]
+    assert as_text[0] == as_text[1]
+
+
+def test_converted_values_are_not_printed(playbook: Playbook) -> None:
+    run = playbook.run({**GOOD, "all": {"vars": {"log_shipper_headers": "{token: s3cr3t}"}}}, "-vvv")
+    assert (run.code, "s3cr3t" in run.output) == (0, False), run.output
+
+
+def test_defaults_in_expressions_leave_the_filter_default_alone(playbook: Playbook) -> None:
+    given = {"cluster_api_endpoint": "api.example.com:{{ cluster_api_port }}", "node_zone": "{{ node_region | default('a') }}"}
+    topology = playbook.run({**GOOD, "all": {"vars": given}}).topologies["m1"]
+    assert (topology["api"]["endpoint"], topology["hosts"]["w1"]["zone"]) == ("https://api.example.com:6443", "a")
+
+
+def test_values_that_cannot_be_computed_or_converted_are_refused(playbook: Playbook) -> None:
+    deep: Any = 1
+    for _level in range(65):
+        deep = {"a": deep}
+    wrong = {"node_address": "{{ ansible_default_ipv4.address }}", "node_zone": "{{ cluster_topology.name }}", "flannel_network": deep}
+    assert_refused(
+        playbook.run({**GOOD, "all": {"vars": wrong}}, "-e", "etcd_ready_timeout="),
+        "all hosts: node_address cannot be computed, because it uses a fact, and the playbooks gather no facts",
+        "all hosts: node_zone cannot be computed, because it is needed before cluster_topology",
+        "all hosts: flannel_network is nested more than 64 levels deep",
+        "all hosts: etcd_ready_timeout is empty, but cannot get its default",
+    )
+
+
+def test_foreign_variables_are_not_evaluated(playbook: Playbook) -> None:
+    foreign = {"node_exporter_address": "{{ nothing }}", "monitoring_team": "{{ nothing }}", "cluster_id": 7, "kube_version": "1.30.0"}
+    run = playbook.run({**GOOD, "all": {"vars": {**foreign, "cluster_foreign_variables": ["cluster_id", "kube_*"]}}})
+    assert run.code == 0, run.output
+    assert "quorate.kubernetes has no variable monitoring_team." in " ".join(run.output.split())
+
+
+def test_variables_of_the_play_win_also_if_they_are_the_default(playbook: Playbook) -> None:
+    play = CHECK.replace("  any_errors_fatal: true\n", "  vars: {cluster_name: kubernetes, site: b}\n", 1)
+    given = {"vars": {"cluster_name": "prod", "site": "a", "node_zone": "{{ site }}"}}
+    topology = playbook.run({name: {**group, **given} for name, group in GOOD.items()}, playbook=play).topologies["m1"]
+    assert (topology["name"], topology["hosts"]["w1"]["zone"]) == ("kubernetes", "b")
+
+
+def test_files_that_ansible_has_read_in_part_are_refused(playbook: Playbook, tmp_path: Path) -> None:
+    files = {"inventory/hosts": INI + "[etcd]\ne1 ansible_host = 192.0.2.31\n", "inventory/admin.kubeconfig": "kind: Config\n"}
+    assert_refused(playbook.run(write(tmp_path, files)), ".*/inventory/hosts: Ansible has not read this file to its end")
+
+
+def test_variables_that_ansible_does_not_read_are_refused(playbook: Playbook, tmp_path: Path) -> None:
+    files = {"inventory/hosts": INI, "inventory/group_vars/all.YML": "cluster_name: a", "group_vars/workers.yml": "node_zone: a"}
+    assert_refused(
+        playbook.run(write(tmp_path, files), playbook="- import_playbook: quorate.kubernetes.backup"),
+        ".*/all.YML: Ansible does not read this file, because its name does not end with .yml",
+        ".*/workers.yml: Ansible does not read this file, because it reads group_vars only in .*/inventory/group_vars. So node_zone",
+    )
+
+
+def test_hosts_in_subfolders_share_one_folder(playbook: Playbook, tmp_path: Path) -> None:
+    masters, _section, workers = INI.partition("[workers]")
+    inventory = write(tmp_path, {"inventory/a/hosts": masters, "inventory/b/hosts": f"[workers]{workers}"})
+    run = playbook.run(inventory, "--limit", "w1", playbook=RENDERED)
+    assert run.topologies["w1"]["pki"] == [f"{inventory}/pki"] * 2, run.output
+
+
+def test_hosts_without_a_file_need_a_place_for_the_cas(playbook: Playbook, tmp_path: Path) -> None:
+    add = "- {hosts: localhost, gather_facts: false, tasks: [add_host: {name: m1, ansible_host: 192.0.2.11, groups: [masters, workers]}]}\n"
+    play = add + showing({"places": "[pki_admin_kubeconfig, inventory_dir]"}, roles=["pki"])
+    assert_refused(playbook.run({}, playbook=play), "all hosts: no host comes from an inventory file")
+    run = playbook.run({}, "-e", f"pki_directory={tmp_path}/own/pki", playbook=play)
+    assert run.topologies["m1"]["places"] == [f"{tmp_path}/own/admin.kubeconfig", f"{tmp_path}/own"], run.output

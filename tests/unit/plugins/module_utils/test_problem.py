@@ -73,3 +73,21 @@ def test_render_numbers_problems_with_their_remedies() -> None:
         "  2. y: is worse",
         "     -> Replace it",
     ]
+
+
+def test_same_mistake_with_other_values_is_one_entry() -> None:
+    hosts = [f"w{number:05}" for number in range(10000)]
+    problems = [Problem(f'the name "{host}_" at 10.0.0.{number} is wrong', "Rename it", hosts=(host,)) for number, host in enumerate(hosts)]
+    assert merge(problems, all_hosts=["m1", *hosts]) == [
+        {
+            "where": "hosts w00000, w00001, w00002, w00003 and 9996 more",
+            "what": 'the name "w00000_" at 10.0.0.0 is wrong (and 9999 more like it)',
+            "remedy": "Rename it",
+        }
+    ]
+
+
+def test_number_and_length_of_entries_are_limited() -> None:
+    lines = render(merge([Problem("x" * 5000, "r", place="p" * size) for size in range(1, 51)], all_hosts=())).splitlines()
+    assert ("50 problems" in lines[0], len(lines), lines[-1].endswith("the other 30.")) == (True, 42, True)
+    assert max(map(len, lines)) < 650

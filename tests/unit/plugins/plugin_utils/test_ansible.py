@@ -30,6 +30,9 @@ class ActionModule(ActionBase):
             "settings": [_ansible.setting(name) for name in ("INVENTORY_IGNORE_PATTERNS", "COLOR_OK", "NO_SUCH_SETTING")],
             "facts": sorted(_ansible.fact_names(task_vars["hostvars"], task_vars["inventory_hostname"])),
             "other": _ansible.other_action(self, "ansible.builtin.fail", module="fail", arguments={"msg": "hello"}).run(task_vars=task_vars)["msg"],
+            "extra": list(_ansible.extra_names(task_vars["hostvars"])),
+            "play": sorted(_ansible.play_names(self._task)),
+            "parsed": _ansible.parsed_sources(task_vars["hostvars"]),
             "pipelines": _ansible.pipelines(self),
         }
         host = task_vars["inventory_hostname"]
@@ -62,7 +65,9 @@ all:
   hosts: {a: {ansible_pipelining: true}, b: {ansible_pipelining: false}, c: {}}
   vars: {later: "{{ unknown }}"}
 """
-PLAYBOOK = "[{hosts: all, serial: 1, gather_facts: false, tasks: [{name: Look, look: {}}, {name: Look, look: {}}]}]"
+PLAYBOOK = (
+    "[{hosts: all, serial: 1, gather_facts: false, vars: {p: 1}, tasks: [{name: Look, look: {}, vars: {t: 1}}, {name: Look, look: {}}]}]"
+)
 
 
 def run_playbook(folder: Path, *arguments: str, **settings: str) -> subprocess.CompletedProcess[str]:
@@ -98,6 +103,14 @@ def test_raw_variables_are_not_evaluated(seen: Any) -> None:
 
 def test_facts_have_their_full_names(seen: Any) -> None:
     assert [one["facts"] for one in seen["results"]] == [[], ["ansible_x", "x"]] * 2
+
+
+def test_origins_of_variables(seen: Any) -> None:
+    assert (seen["results"][0]["extra"], seen["results"][0]["play"]) == (["extra"], ["p", "t"])
+
+
+def test_parsed_sources(seen: Any) -> None:
+    assert [Path(source).name for source in seen["results"][0]["parsed"]] == ["hosts.yml"]
 
 
 def test_other_action_gets_its_own_arguments(seen: Any) -> None:

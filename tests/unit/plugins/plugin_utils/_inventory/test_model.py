@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _group_checks, _label_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
-DEFAULTS = {"cluster_name": "kubernetes", "cluster_allow_even_etcd": False}
+DEFAULTS = {"cluster_name": "kubernetes", "cluster_allow_even_etcd": False, "cluster_foreign_groups": []}
 
 
 def inventory(groups: dict[str, str], *, connections: dict[str, str] | None = None, **variables: dict[str, Any]) -> Inventory:
@@ -40,6 +40,10 @@ def problems_of(cluster: Inventory) -> list[str]:
             {"masters": "a", "workers": "b", "nodes": "b", "kube_node": ""}, id="group of another tool, empty or with known hosts"
         ),
         pytest.param({"masters": "a", "workers": "b", "workers_gpu": "c", "web": "d"}, id="other groups"),
+        pytest.param(
+            {"masters": "a", "workers": "b", **dict.fromkeys(("nodes", "agents", "server", "brokers", "testers", "etc"), "c")},
+            id="groups of a company",
+        ),
         pytest.param({"masters": "a.x b.x c.x", "workers": "a.y"}, id="same host name in two domains"),
         pytest.param({"masters": "a b c", "workers": "d", "leaving": "c"}, id="one of three masters leaving"),
         pytest.param({"masters": "a b c", "workers": "d", "etcd": "a b c d e f", "leaving_etcd": "a b c"}, id="move to external etcd"),
@@ -76,6 +80,12 @@ def test_inventory_without_problems(groups: dict[str, str]) -> None:
             ["group masters: there is no host in it", "group master: no group of quorate.kubernetes, and a, b, c not in masters"],
             id="master",
         ),
+        pytest.param(
+            {"server": "a", "agent": "b"},
+            ["group masters: there is no host", "group agent: .* b not in workers", "group server: .* a not in masters"],
+            id="k3s-ansible",
+        ),
+        pytest.param({"masters": "a", "workers": "b", "ETCD": "c"}, ["group ETCD: .* c not in etcd"], id="capitals"),
         pytest.param({"masters": "a b c", "workers": "d", "etcds": "a"}, ["group etcds: .* a not in etcd"], id="etcds"),
         pytest.param(
             {"masters": "a", "workers": "b", "kube_node": "c"}, ["group kube_node: .* c not in workers"], id="group name of another tool"
@@ -135,7 +145,8 @@ def test_problem_names_hosts_with_different_values() -> None:
         pytest.param({"node_labels": {"a b": "c"}}, 'the key "a b" in node_labels is no key', id="key"),
         pytest.param({"node_labels": {"a": "c d"}}, 'the value "c d" of "a" in node_labels is no value', id="value"),
         pytest.param({"node_labels": {"a": True}}, 'the value true of "a" in node_labels is no text: quote it', id="not quoted"),
-        pytest.param({"node_labels": {"node-role.kubernetes.io/worker": ""}}, "the key .* belongs to Kubernetes", id="reserved"),
+        pytest.param({"node_labels": {"node-role.kubernetes.io/edge": "", "node-restriction.kubernetes.io/a": "b"}}, "", id="roles"),
+        pytest.param({"node_labels": {"kubernetes.io/hostname": "b"}}, "the key .* belongs to kubelet", id="label of kubelet"),
         pytest.param({"node_taints": ["gpu"]}, '"gpu" in node_taints is no taint', id="taint"),
     ],
 )
@@ -143,6 +154,37 @@ def test_zones_labels_and_taints(variables: dict[str, Any], expected: str) -> No
     problems = problems_of(inventory({"masters": "a", "workers": "a"}, a=variables))
     assert len(problems) == bool(expected), problems
     assert not expected or re.match(f"a: {expected}", problems[0])
+
+
+def test_group_can_be_declared_foreign() -> None:
+    foreign = {"cluster_foreign_groups": ["mast*"]}
+    assert problems_of(inventory({"masters": "a", "workers": "a", "master": "db"}, a=foreign)) == []
+
+
+def test_two_clusters_are_the_only_problem() -> None:
+    prod, test = {"cluster_name": "prod"}, {"cluster_name": "test"}
+    [problem] = problems_of(inventory({"masters": "a b", "workers": "c d"}, a=prod, c=prod, b=test, d=test))
+    assert 'several clusters: cluster_name is "prod" on a, c; "test" on b, d' in problem
+
+
+@pytest.mark.parametrize(
+    ("groups", "variables", "kept", "refused"),
+    [
+        pytest.param({"leaving": ["a"]}, {}, [], True, id="host of the cluster"),
+        pytest.param({"leaving": ["db"]}, {}, [], False, id="other host"),
+        pytest.param({"leaving": ["a", "b"]}, {"remove_hosts": "a, b"}, ["a", "b"], False, id="made by remove"),
+        pytest.param({"leaving": ["a", "db"]}, {"remove_hosts": ["a"]}, ["a"], True, id="other host that remove would reset"),
+        pytest.param({"leaving": [], "leaving_etcd": ["a"]}, {"remove_members": "a"}, [], False, id="member named for remove"),
+        pytest.param({"leaving": [], "leaving_etcd": ["a"]}, {}, [], True, id="member"),
+    ],
+)
+def test_groups_of_remove_are_reserved(groups: dict[str, list[str]], variables: dict[str, Any], kept: list[str], *, refused: bool) -> None:
+    result, problems = _group_checks.without_foreign_leaving(groups, {"a": variables, "b": variables})
+    assert (result["leaving"], bool(problems)) == (kept, refused)
+
+
+def test_number_of_hosts_is_limited() -> None:
+    assert [len(_group_checks.size_problems(["h"] * count)) for count in (6000, 6001)] == [0, 1]
 
 
 def test_leaving_hosts_are_not_part_of_the_cluster() -> None:

@@ -44,6 +44,8 @@ KNOWN = _variables.declared(
         pytest.param({"type": "bool"}, "no", False, id="Boolean from the command line"),
         pytest.param({"type": "list", "elements": "int"}, ["1", 2], [1, 2], id="list"),
         pytest.param({"type": "list"}, (1, "a"), [1, "a"], id="list of anything"),
+        pytest.param({"type": "list", "elements": "int"}, "1,2", [1, 2], id="list from the command line"),
+        pytest.param({"type": "dict"}, '{"a": false}', {"a": False}, id="mapping from an INI file"),
         pytest.param({"type": "dict"}, {1: None}, {"1": None}, id="mapping"),
         pytest.param({"type": "dict", "options": {"a": {"type": "int"}}}, {"a": "1"}, {"a": 1}, id="mapping with options"),
         pytest.param({"type": "raw"}, {1}, {1}, id="anything"),
@@ -69,7 +71,13 @@ def test_coerce(spec: dict[str, Any], value: Any, result: Any) -> None:
         pytest.param({"type": "bool"}, "perhaps", ' is "perhaps", but true or false is needed', id="text as Boolean"),
         pytest.param({"type": "bool"}, 2, " is 2, but true or false is needed", id="number as Boolean"),
         pytest.param({"type": "bool"}, [], " is [], but true or false is needed", id="list as Boolean"),
-        pytest.param({"type": "list"}, "a,b", ' is "a,b", but a list is needed', id="text as list"),
+        pytest.param(
+            {"type": "list"},
+            "[a,",
+            ' is "[a,", but a list is needed, such as [a, b]. With -e, quote a value that has spaces',
+            id="half a list",
+        ),
+        pytest.param({"type": "list"}, "[" * 70 + "]" * 70, " is nested more than 64 levels deep", id="deep text"),
         pytest.param({"type": "list", "elements": "int"}, [1, "b"], '[1] is "b", but a whole number is needed', id="element"),
         pytest.param({"type": "list", "elements": "str"}, [None], "[0] has no value (null)", id="null in a list"),
         pytest.param({"type": "dict"}, ["a"], ' is ["a"], but a mapping of names to values is needed', id="list as mapping"),
@@ -104,7 +112,12 @@ def test_invalid_values(spec: dict[str, Any], value: Any, reason: str) -> None:
     [
         pytest.param("etcd_heartbeat_intervall", "Did you mean etcd_heartbeat_interval?", id="additional letter"),
         pytest.param("cluster_nmae", "Did you mean cluster_name?", id="swapped letters"),
-        pytest.param("etcd_colour", "Remove it", id="no similar variable"),
+        pytest.param("etcd_colour", None, id="no similar variable"),
+        pytest.param("cluster_game_id", None, id="longer name"),
+        pytest.param("cluster_node", None, id="another short word"),
+        pytest.param("Cluster_Name", "Did you mean cluster_name?", id="capitals"),
+        pytest.param("etcd_heart_int", "Did you mean etcd_heartbeat_interval?", id="abbreviated"),
+        pytest.param("etcd_interval_heartbeat", "Did you mean etcd_heartbeat_interval?", id="words in another order"),
         pytest.param("clutser_name", "Did you mean cluster_name?", id="prefix misspelt"),
         pytest.param("container_runtme_token", "Did you mean container_runtime_token?", id="prefix of two words misspelt"),
         pytest.param("containers_running", None, id="similar prefix, no similar variable"),
@@ -157,7 +170,7 @@ def test_check_returns_valid_values_and_problems_by_host() -> None:
     found = _variables.check(
         {
             "m1": {"etcd_heartbeat": "50", "cluster_name": ["a"], "etcd_exporter_port": 1},
-            "m2": {"etcd_exporter_port": 1, "cluster_foreign_variables": []},
+            "m2": {"etcd_exporter_port": 1, "etcd_colour": 1, "cluster_nmae": 1, "cluster_foreign_variables": []},
             "m3": {"container_runtime_token": ["hush"]},
         },
         known=KNOWN,
@@ -165,9 +178,10 @@ def test_check_returns_valid_values_and_problems_by_host() -> None:
     assert found.values == {"m1": {"etcd_heartbeat": 50}, "m2": {"cluster_foreign_variables": []}, "m3": {}}
     assert [(problem.hosts, problem.what) for problem in found.problems] == [
         (("m1",), 'cluster_name is ["a"], but text is needed'),
-        (("m2",), "etcd_exporter_port is no variable of quorate.kubernetes and would have no effect"),
         (("m3",), "container_runtime_token is (secret), but text is needed"),
+        (("m2",), "cluster_nmae is no variable of quorate.kubernetes and would have no effect"),
     ]
+    assert found.doubtful == ("etcd_colour",)
 
 
 def test_each_violated_rule_is_a_separate_problem() -> None:
@@ -187,5 +201,23 @@ def test_each_violated_rule_is_a_separate_problem() -> None:
 
 
 def test_invalid_list_of_foreign_variables_is_reported() -> None:
-    found = _variables.check({"m1": {"cluster_foreign_variables": "etcd_*", "etcd_exporter_port": 1}}, known=KNOWN)
-    assert [problem.what for problem in found.problems] == ['cluster_foreign_variables is "etcd_*", but a list is needed']
+    found = _variables.check({"m1": {"cluster_foreign_variables": 5, "etcd_exporter_port": 1}}, known=KNOWN)
+    assert [problem.what for problem in found.problems] == ["cluster_foreign_variables is 5, but a list is needed"]
+
+
+@pytest.mark.parametrize(
+    ("name", "spec", "value", "expected"),
+    [
+        ("node_labels", {"type": "dict"}, None, True),
+        ("node_labels", {"type": "dict"}, "", True),
+        ("node_taints", {"type": "list"}, [], False),
+        ("masters_encryption", {"type": "bool"}, False, False),
+        ("etcd_data_directory", {"type": "path"}, "", True),
+        ("pki_directory", {"type": "path"}, "", True),
+        ("workers_network_ready_path", {"type": "path"}, "", False),
+        ("status_directory", {"type": "path"}, None, False),
+        ("etcd_snapshot_destination", {"type": "path"}, "", False),
+    ],
+)
+def test_empty_values_that_mean_the_default(name: str, spec: dict[str, Any], value: Any, *, expected: bool) -> None:
+    assert _variables.Declared(specs={name: spec}, roles=()).means_default(name, value) is expected

@@ -1,0 +1,65 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: variable
+short_description: Read a variable of the collection as the roles need it
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - Returns a variable of the current host, converted to its type. An empty value and C(omit) give the default of the role.
+  - The role C(cluster) sets the variables that M(quorate.kubernetes.topology) names to these values. The module returns no values, as they may be secrets.
+notes:
+  - B(This lookup is internal.) It computes a value for a role of this collection, and is not meant for playbooks of your own.
+options:
+  _terms:
+    description:
+      - Names of variables. V(inventory_dir) is the folder of the cluster.
+    type: list
+    elements: str
+    required: true
+  topology:
+    description:
+      - The topology of the cluster. Some defaults are computed from it.
+    type: dict
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Show the admission plugins as a list, also if an INI file has them as text
+  ansible.builtin.debug:
+    msg: "{{ query('quorate.kubernetes.variable', 'masters_admission_plugins', topology=cluster_topology) | first }}"
+"""
+
+RETURN = r"""
+_raw:
+  description: The value of each variable.
+  type: list
+  elements: raw
+"""
+
+from typing import Any, Optional
+
+from ansible.errors import AnsibleLookupError
+from ansible.plugins.lookup import LookupBase
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _expressions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variables import VariableError
+
+
+class LookupModule(LookupBase):
+    """Converts variables."""
+
+    def run(self, terms: list[Any], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[Any]:
+        self.set_options(direct=kwargs)
+        topology = self.get_option("topology")
+        evaluator = _expressions.Evaluator(
+            self._templar, {**(variables or {}), "cluster_topology": topology, "inventory_dir": topology["directory"]}
+        )
+        try:
+            return [topology["directory"] if name == "inventory_dir" else evaluator.for_roles(str(name)) for name in terms]
+        except (_expressions.ExpressionError, VariableError, KeyError) as error:
+            raise AnsibleLookupError(f"{', '.join(terms)} cannot be computed: {error}. Set it to a value, or leave it out.") from None

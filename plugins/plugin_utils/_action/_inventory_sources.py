@@ -1,0 +1,156 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: finds inventory files that Ansible has skipped, or read only in part.
+
+Ansible prints at most a warning, keeps the hosts that it has read so far, and goes on. The cluster would lack hosts, groups or settings.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Collection, Iterator, Sequence
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS
+
+# Ansible does not look for hosts in the first three. The playbooks write the others.
+NO_SOURCES = ("group_vars", "host_vars", "vars_plugins", "pki", "snapshots", "monitoring", "status")
+# Endings that Ansible may skip in a folder, although people give them to an inventory. Other endings mark a copy.
+SKIPPED = (".ini", ".cfg", ".txt")
+YAML = ("", ".yml", ".yaml", ".json")
+LARGEST = 1 << 24  # bytes that are read of a file
+
+_OURS = "|".join(("all", *GROUPS))
+INVENTORY = re.compile(
+    rf"""^[ \t]*\[[ \t]*({_OURS}|[\w.-]+(?=:(children|vars)))(:\w+)?[ \t]*(\]|$)    # a section of INI
+    | ^(\{{\s*)?["']?({_OURS})["']?[ \t]*:\s*\{{?\s*(\#.*\s*)*["']?(hosts?|children|vars)\b  # a group of YAML
+    | ^plugin:[ \t]*\S                                                           # a dynamic inventory
+    | ^[^#\n]*\bansible_(ssh_)?host["']?[ \t]*[=:][ \t]*["']?\w                  # a host
+    """,
+    re.MULTILINE | re.VERBOSE,
+)
+TASKS = re.compile(r"^- ", re.MULTILINE)
+
+UNPARSED = "Correct the file: the warnings of Ansible above say where. It must be UTF-8 without a byte order mark. If it is no inventory, move it away"
+
+
+def problems(sources: Sequence[str], *, parsed: Collection[str], used: Collection[str], unset: Collection[str]) -> Iterator[Problem]:
+    """Problems with the files of an inventory.
+
+    Args:
+        sources: what C(-i) names.
+        parsed: the files that Ansible has read to their end.
+        used: the files that hosts come from.
+        unset: the variables of the collection that no host has.
+    """
+    complete = {os.path.abspath(path) for path in parsed}
+    for source in sources:
+        if ("," in source and not os.path.exists(source)) or (source == "/etc/ansible/hosts" and not os.path.exists(source)):
+            continue
+        top = Path(os.path.abspath(source))
+        for path in _files(top):
+            if str(path) in complete:
+                yield from _skipped_parts(path, unset=unset)
+            elif path == top and not path.exists():
+                yield Problem(place=str(path), what="this inventory does not exist", remedy="Correct the path after -i")
+            elif path != top and _is_skipped(path):
+                if path.suffix in SKIPPED and _is_inventory(path):
+                    what = f"Ansible skips this inventory file, because its name ends with {path.suffix}"
+                    yield Problem(place=str(path), what=what, remedy=f"Rename it to {path.stem}, or name it with -i. Move a copy away")
+            elif str(path) in used or (path == top and _text(path).strip()) or _is_inventory(path):
+                what = "Ansible has not read this file to its end, so hosts, groups or variables are missing"
+                yield Problem(place=str(path), what=what, remedy=UNPARSED)
+
+
+def _files(path: Path) -> Iterator[Path]:
+    if not path.is_dir():
+        yield path
+        return
+    patterns = _ansible.setting("INVENTORY_IGNORE_PATTERNS") or ()
+    for entry in sorted(path.iterdir()) if os.access(path, os.R_OK | os.X_OK) else ():
+        ignored = entry.name.startswith(".") or entry.name in NO_SOURCES or any(re.search(pattern, entry.name) for pattern in patterns)
+        if not ignored and not (entry.is_dir() and _is_skipped(entry)):
+            yield from _files(entry)
+
+
+def _is_skipped(path: Path) -> bool:
+    return path.name.endswith(tuple(_ansible.setting("INVENTORY_IGNORE_EXTS")))
+
+
+def _text(path: Path) -> str:
+    try:
+        with path.open("rb") if path.is_file() else open(os.devnull, "rb") as file:
+            content = file.read(LARGEST)
+    except OSError:
+        return ""
+    return content.decode("utf-16" if content.startswith((b"\xff\xfe", b"\xfe\xff")) else "utf-8-sig", "replace").replace("\r", "")
+
+
+def _is_inventory(path: Path) -> bool:
+    """Whether a file was meant as an inventory. Its folder may also have templates, hooks and certificates."""
+    text = _text(path)
+    if path.suffix == ".j2" or TASKS.search(text):
+        return False
+    is_script = text.startswith("#!") and "--list" in text and os.access(path, os.X_OK)
+    return is_script or (not text.startswith("#!") and INVENTORY.search(text) is not None)
+
+
+def _skipped_parts(path: Path, *, unset: Collection[str]) -> Iterator[Problem]:
+    """What Ansible leaves out of a YAML file that it accepts."""
+    try:
+        root = yaml.compose(_text(path), getattr(yaml, "CSafeLoader", yaml.SafeLoader)) if path.suffix in YAML else None
+    except yaml.YAMLError:
+        return
+    top = _entries(root)
+    if any(key.value == "plugin" for key, _value in top):
+        return
+    for key, _value in top:
+        if key.value in unset:
+            what = f"Ansible takes {key.value} for the name of a group, so the variable would have no effect"
+            yield Problem(place=_place(path, key), what=what, remedy="Move it to group_vars/all.yml")
+    yield from _group_problems(path, top, ours=False, seen=set())
+
+
+def _group_problems(path: Path, groups: list[tuple[Any, Any]], *, ours: bool, seen: set[int]) -> Iterator[Problem]:
+    yield from _repeated(path, [(key, value) for key, value in groups if ours or key.value in ("all", *GROUPS)])
+    for name, group in groups:
+        if id(group) in seen:
+            continue
+        seen.add(id(group))
+        inside = ours or name.value in GROUPS
+        checked = inside or name.value == "all"
+        if inside and isinstance(group, yaml.SequenceNode):
+            what = f"Ansible skips the group {show(name.value)}, because it is a list"
+            yield Problem(place=_place(path, name), what=what, remedy="Write hosts: below it, and below that each host as NAME:")
+        yield from _repeated(path, _entries(group) if checked else [])
+        for key, value in _entries(group):
+            if key.value == "children":
+                yield from _group_problems(path, _entries(value), ours=inside, seen=seen)
+            elif checked and key.value not in ("hosts", "vars", "<<"):
+                what = f"Ansible skips {show(key.value)} in the group {show(name.value)}"
+                yield Problem(place=_place(path, key), what=what, remedy="Put it below hosts, children or vars")
+
+
+def _repeated(path: Path, entries: list[tuple[Any, Any]]) -> Iterator[Problem]:
+    first: dict[str, Any] = {}
+    for key, value in entries:
+        if key.value in first and key.value != "<<":
+            what = f"Ansible skips {show(key.value)}, because line {key.start_mark.line + 1} has this name again"
+            yield Problem(place=_place(path, first[key.value]), what=what, remedy="Merge the two")
+        if _entries(value):
+            first[key.value] = key
+
+
+def _entries(node: Any) -> list[tuple[Any, Any]]:
+    return [(key, value) for key, value in node.value if isinstance(key, yaml.ScalarNode)] if isinstance(node, yaml.MappingNode) else []
+
+
+def _place(path: Path, node: Any) -> str:
+    return f"{path}, line {node.start_mark.line + 1}"

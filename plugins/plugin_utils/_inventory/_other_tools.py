@@ -1,0 +1,101 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the names that Kubespray, k3s-ansible, kubeasz and kubeadm have for our groups and settings."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import address
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+
+
+def _by_name(table: Mapping[str, str]) -> dict[str, str]:
+    return {name: ours for ours, names in table.items() for name in names.split()}
+
+
+GROUPS = _by_name(
+    {
+        "masters": "control_plane controlplane kube_control_plane kube_master kube_masters",
+        "workers": "kube_node kube_nodes",
+        "etcd": "etcd_members k8s_etcd kube_etcd",
+    }
+)
+"""Groups that mean one of ours in every inventory."""
+
+COMMON_GROUPS = _by_name(
+    {
+        "masters": "control_planes controller controllers cp k3s_server k8s_control_plane k8s_master k8s_masters master_nodes server servers",
+        "workers": "agent agents k3s_agent k8s_node k8s_nodes k8s_worker k8s_workers kube_worker kube_workers minions node nodes worker_nodes",
+    }
+)
+"""Groups that mean one of ours only if that one is empty. Inventories have them for other hosts too."""
+
+VARIABLES = _by_name(
+    {
+        "cluster_api_endpoint": "apiserver_endpoint apiserver_loadbalancer_domain_name control_plane_endpoint loadbalancer_apiserver",
+        "cluster_api_names": "MASTER_CERT_HOSTS apiserver_cert_extra_sans supplementary_addresses_in_ssl_keys",
+        "cluster_api_port": "SECURE_PORT apiserver_port kube_apiserver_port",
+        "cluster_domain": "CLUSTER_DNS_DOMAIN cluster_dns_domain",
+        "cluster_name": "CLUSTER_NAME k8s_cluster_name kubernetes_cluster_name",
+        "cluster_pod_network": "CLUSTER_CIDR cluster_cidr cluster_pod_cidr cluster_pod_subnet k8s_pod_network kube_pods_subnet "
+        "kubernetes_pod_network pod_cidr pod_network pod_network_cidr pod_subnet",
+        "cluster_service_network": "SERVICE_CIDR cluster_service_cidr cluster_service_subnet kube_service_addresses service_cidr service_subnet",
+        "cluster_version": "K8S_VER cluster_kubernetes_version k3s_version k8s_version kube_version kubernetes_version rke2_version",
+        "container_runtime_name": "CONTAINER_RUNTIME container_manager container_runtime",
+        "container_runtime_registries": "INSECURE_REG containerd_registries_mirrors registries_config_yaml",
+        "etcd_data_directory": "ETCD_DATA_DIR etcd_data_dir",
+        "etcd_log_directory": "ETCD_WAL_DIR etcd_wal_dir",
+        "etcd_quota_bytes": "etcd_quota_backend_bytes",
+        "flannel_backend": "FLANNEL_BACKEND flannel_backend_type",
+        "masters_admission_plugins": "kube_apiserver_enable_admission_plugins",
+        "masters_api_server_flags": "apiserver_extra_args extra_server_args kube_kubeadm_apiserver_extra_args",
+        "masters_authentication_config": "kube_oidc_url",
+        "masters_controller_manager_flags": "kube_kubeadm_controller_extra_args",
+        "masters_scheduler_flags": "kube_kubeadm_scheduler_extra_args",
+        "node_name": "k8s_nodename kube_override_hostname",
+        "workers_kube_proxy_mode": "PROXY_MODE kube_proxy_mode",
+        "workers_kubelet_config": "MAX_PODS kubelet_config_extra_args kubelet_max_pods",
+        "workers_kubelet_flags": "extra_agent_args kubelet_custom_flags kubelet_extra_args",
+    }
+)
+NETWORK_PLUGINS = ("CLUSTER_NETWORK", "kube_network_plugin")
+ADDRESSES = ("ip", "access_ip")
+NAMES = frozenset((*VARIABLES, *NETWORK_PLUGINS, *ADDRESSES))
+
+KEEP = "If it belongs to something else, add it to cluster_foreign_variables"
+
+
+def problems(inventory: Inventory, *, found: Mapping[str, Mapping[str, Any]], given: Mapping[str, Collection[str]]) -> Iterator[Problem]:
+    """Settings of other tools that ask for another cluster than the one that would be built.
+
+    Args:
+        inventory: the inventory.
+        found: for each host, its variables with one of C(NAMES). Their expressions are not evaluated.
+        given: for each host, the names of our variables that it sets. Whoever sets ours knows about the other one.
+    """
+    for host in inventory.hosts:
+        for name, value in found.get(host, {}).items():
+            ours = VARIABLES.get(name, "")
+            if value in (None, "", [], {}):
+                continue
+            if name in NETWORK_PLUGINS and value != "flannel":
+                what = f"{name} is a setting of another installer and would have no effect: the pod network is always flannel"
+                yield Problem(hosts=(host,), what=what, remedy=f"Remove it. {KEEP}")
+            elif name in ADDRESSES and "node_address" not in given[host] and address(str(value)) and value != inventory.address(host):
+                yield Problem(
+                    hosts=(host,),
+                    what=f"{name} is {show(value)} and would have no effect: the node could get another address",
+                    remedy=f'Set node_address to the address that the other nodes use, such as node_address: "{{{{ {name} }}}}". {KEEP}',
+                )
+            elif ours and ours not in given[host] and not _is_default(inventory, ours, value):
+                what = f"{name} is a setting of another installer and would have no effect"
+                yield Problem(hosts=(host,), what=what, remedy=f"Set {ours} instead. {KEEP}")
+
+
+def _is_default(inventory: Inventory, ours: str, value: Any) -> bool:
+    default = {**inventory.defaults, **inventory.host_defaults}.get(ours)
+    return str(value).removeprefix("v") == str(default) or default == {"Type": value}

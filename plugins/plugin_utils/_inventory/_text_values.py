@@ -1,0 +1,75 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: parses the lists and mappings that INI files and C(-e NAME=VALUE) deliver as text."""
+
+from __future__ import annotations
+
+import ast
+import json
+from typing import Any
+
+import yaml
+
+DEEPEST = 64
+"""Levels of lists and mappings in one variable. The schemas of large CustomResourceDefinitions have about 30."""
+
+MOST_ITEMS = 1_000_000
+"""Items in one variable. A few aliases of YAML can stand for billions."""
+
+
+def as_list(value: Any) -> Any:
+    """The list that a text such as C([a, b]) or C(a,b) stands for. An empty value is an empty list. Everything else is returned as it is."""
+    if not isinstance(value, str):
+        return [] if value is None else value
+    text = str(value).strip()
+    if not text.startswith(("[", "{")):
+        return [item.strip() for item in text.split(",") if item.strip()]
+    parsed = _parsed(text)
+    if not isinstance(parsed, list):
+        return value
+    # YAML would make a number of 1.10, and false of no.
+    return parsed if any(isinstance(item, (dict, list)) for item in parsed) else _yaml(text, yaml.BaseLoader) or parsed
+
+
+def as_mapping(value: Any) -> Any:
+    """The mapping that a text such as C({a: 1}) stands for. An empty value is an empty mapping. Everything else is returned as it is."""
+    if not isinstance(value, str):
+        return {} if value is None else value
+    text = str(value).strip()
+    parsed = _parsed(text) if text else {}
+    # YAML reads {a=1} and {a:1} as a name without a value.
+    if (not text.startswith("{") and text) or not isinstance(parsed, dict):
+        return value
+    return value if any(item is None and {"=", ":"} & set(str(name)) for name, item in parsed.items()) else parsed
+
+
+def _parsed(text: str) -> Any:
+    """JSON, a literal of Python or YAML. None if the text is none of them."""
+    for parse in (json.loads, ast.literal_eval):
+        try:
+            return parse(text)
+        except (ValueError, TypeError, SyntaxError, RecursionError, MemoryError):
+            continue
+    return _yaml(text, yaml.SafeLoader)
+
+
+def _yaml(text: str, loader: Any) -> Any:
+    try:
+        return yaml.load(text, loader)  # noqa: S506 - safe loaders
+    except (yaml.YAMLError, ValueError, RecursionError):
+        return None
+
+
+def size_problem(value: Any) -> str:
+    """Why a value is beyond the limits; empty if it is not. It uses no recursion, so it can be asked first."""
+    level, count = [value], 0
+    for _depth in range(DEEPEST + 1):
+        containers = [one.values() if isinstance(one, dict) else one for one in level if isinstance(one, (dict, list, tuple))]
+        if not containers:
+            return ""
+        count += sum(len(one) for one in containers)
+        if count > MOST_ITEMS:
+            return f"has more than {MOST_ITEMS:,} items"
+        level = [item for one in containers for item in one]
+    return f"is nested more than {DEEPEST} levels deep"

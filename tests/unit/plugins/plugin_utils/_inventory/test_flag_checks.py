@@ -1,0 +1,94 @@
+"""Flags, settings and folders that contradict those of the collection."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+import yaml
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _expressions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._flag_checks import (
+    API_SERVER,
+    CONTROLLERS,
+    KUBELET,
+    PROXY,
+    SCHEDULER,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+
+
+def inventory(variables: dict[str, Any]) -> Inventory:
+    """Three masters, of which the first has these variables."""
+    known = _expressions.known()
+    defaults = {name: known.default(name) for name in known.specs}
+    return Inventory(groups={"masters": ["a", "b", "c"]}, variables={"a": variables}, connections={}, defaults={}, host_defaults=defaults)
+
+
+@pytest.mark.parametrize(
+    ("variables", "expected"),
+    [
+        ({API_SERVER: {"oidc-issuer-url": "https://a", "oidc-client-id": "b"}}, "masters_authentication_config"),
+        ({API_SERVER: {"anonymous-auth": False}}, "authentication-config"),
+        ({API_SERVER: {"authorization-mode": "Node,RBAC"}}, "authorization-config"),
+        ({API_SERVER: {"disable-admission-plugins": ["DenyServiceExternalIPs"]}}, "enabled too"),
+        ({API_SERVER: {"secure-port": 8443}}, "set cluster_api_port"),
+        ({API_SERVER: {"bind-address": "192.0.2.1"}}, "127.0.0.1"),
+        ({API_SERVER: {"--v": 2}}, "dashes"),
+        ({API_SERVER: {"audit-webhook-config-file": "/root/hook.yaml"}}, "hides /root"),
+        ({CONTROLLERS: {"cluster-cidr": "10.1.0.0/16"}}, "set cluster_pod_network"),
+        ({CONTROLLERS: {"allocate-node-cidrs": False}}, "flannel"),
+        ({CONTROLLERS: {"leader-elect": False}}, "leader election"),
+        ({CONTROLLERS: {"leader-elect-lease-duration": "15s"}}, "renew deadline"),
+        ({SCHEDULER: {"secure-port": 0}}, "10259"),
+        ({"masters_scheduler_config": {"leaderElection": {"renewDeadline": "1m"}}}, "renew deadline"),
+        ({KUBELET: {"hostname-override": "other"}}, "node_name"),
+        ({KUBELET: {"node-labels": {"node-role.kubernetes.io/edge": ""}}}, "Move the label to node_labels"),
+        ({"workers_kubelet_config": {"healthzPort": 0}}, "10248"),
+        ({"workers_kubelet_config": {"clusterDomain": "k8s.local"}}, "set cluster_domain"),
+        ({"workers_kube_proxy_config": {"healthzBindAddress": "0.0.0.0:9000"}}, "10256"),
+        ({"etcd_data_directory": "/home/etcd"}, "hides /home"),
+        ({"etcd_log_directory": "/var/tmp/wal"}, "hides /var/tmp"),
+        ({"masters_audit_directory": "/tmp"}, "hides /tmp"),
+        ({"cluster_binaries_directory": "/root/bin"}, "hides /root"),
+        ({"etcd_snapshot_directory": "/home/a", "etcd_snapshot_schedule": "daily"}, "hides /home"),
+    ],
+)
+def test_contradiction(variables: dict[str, Any], expected: str) -> None:
+    [problem] = _flag_checks.problems(inventory(variables))
+    assert expected in f"{problem.what} {problem.remedy}"
+
+
+@pytest.mark.parametrize(
+    "variables",
+    [
+        {},
+        {API_SERVER: {"oidc-issuer-url": "https://a", "authentication-config": None}},
+        {API_SERVER: {"oidc-issuer-url": None, "secure-port": 6443, "disable-admission-plugins": "DefaultStorageClass"}},
+        {API_SERVER: {"anonymous-auth": True}, "masters_authentication_config": {"anonymous": None}},
+        {API_SERVER: {"disable-admission-plugins": "EventRateLimit", "enable-admission-plugins": "NodeRestriction"}},
+        {CONTROLLERS: {"leader-elect-lease-duration": "1m30s", "leader-elect-renew-deadline": "80s", "bind-address": "::"}},
+        {KUBELET: {"node-labels": "disk=ssd,node.kubernetes.io/rack=1"}},
+        {"workers_kube_proxy_config": {"healthzBindAddress": "0.0.0.0:10256"}},
+        {"etcd_data_directory": "/homes/etcd", "etcd_snapshot_directory": "/home/a"},
+        {"etcd_data_directory": "/home/etcd", "etcd_unit_template": "/srv/mine.j2"},
+    ],
+)
+def test_no_contradiction(variables: dict[str, Any]) -> None:
+    assert list(_flag_checks.problems(inventory(variables))) == []
+
+
+def test_ignored_flags_are_warnings() -> None:
+    found = _flag_checks.warnings(inventory({PROXY: {"proxy-mode": "ipvs", "v": 2}, SCHEDULER: {"profiling": True}}))
+    assert [warning.split()[0] for warning in found] == ['"profiling"', '"proxy-mode"']
+
+
+def test_checks_know_what_the_roles_set() -> None:
+    texts = [
+        path.read_text(encoding="utf-8") for role in ("masters", "workers") for path in _expressions.ROLES.glob(f"{role}/vars/**/*.yml")
+    ]
+    variables = {name: value for text in texts for name, value in yaml.safe_load(text).items()}
+    assert tuple(variables["__masters_admission_plugins"]) == _flag_checks.ADMISSION_PLUGINS
+    assert variables["__masters_lease"] == {"duration": _flag_checks.LEASE, "renewal": _flag_checks.RENEWAL}
+    assert [port for port in _flag_checks.HEALTH_PORTS.values() if f"127.0.0.1:{port}/healthz" not in "".join(texts)] == []

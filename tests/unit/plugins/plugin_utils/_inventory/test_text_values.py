@@ -1,0 +1,64 @@
+"""Lists and mappings that arrive as text, and the limits of a value."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._text_values import as_list, as_mapping, size_problem
+
+
+@pytest.mark.parametrize(
+    ("value", "expected"),
+    [
+        ("a", ["a"]),
+        ("a, b,", ["a", "b"]),
+        ("[a, b]", ["a", "b"]),
+        ('["a,b"]', ["a,b"]),
+        ("['a', 'b']", ["a", "b"]),
+        ("[no, 1.10]", ["no", "1.10"]),
+        ("[gpu=true:NoSchedule]", ["gpu=true:NoSchedule"]),
+        ("[{a: 1}]", [{"a": 1}]),
+        ("[]", []),
+        ("", []),
+        (None, []),
+        (["a,b"], ["a,b"]),
+        ("[a,", "[a,"),
+        ("{a: 1}", "{a: 1}"),
+    ],
+)
+def test_as_list(value: Any, expected: Any) -> None:
+    assert as_list(value) == expected
+
+
+@pytest.mark.parametrize(
+    ("value", "expected"),
+    [
+        ('{"a": false, "b": null}', {"a": False, "b": None}),
+        ("{'a': False, 'b': None}", {"a": False, "b": None}),
+        ("{a: 1, b: {c: [d]}}", {"a": 1, "b": {"c": ["d"]}}),
+        ("", {}),
+        (None, {}),
+        ("{a:1}", "{a:1}"),
+        ("{a=1}", "{a=1}"),
+        ("a: 1", "a: 1"),
+        ("[a]", "[a]"),
+        ("{a:", "{a:"),
+    ],
+)
+def test_as_mapping(value: Any, expected: Any) -> None:
+    assert as_mapping(value) == expected
+
+
+def nested(levels: int, *, width: int = 1) -> Any:
+    value: Any = 1
+    for _level in range(levels):
+        value = [value] * width
+    return value
+
+
+def test_limits() -> None:
+    assert size_problem(nested(64)) == ""
+    assert size_problem(nested(65)) == size_problem(nested(5000)) == "is nested more than 64 levels deep"
+    assert size_problem(nested(12, width=10)) == "has more than 1,000,000 items"
