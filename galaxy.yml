@@ -52,5 +52,6 @@ build_ignore:
   - inventories/*/artifacts.lock.txt
   - inventories/*/etcd_replaced.txt
   - inventories/*/expelled_hosts.txt
+  - inventories/*/node_addresses.txt
   - "*/.quorate-*"
   - "*.backup-*"

@@ -33,6 +33,7 @@
   import_playbook: stages/preflight.yml
   vars:
     upgrade_minor: true
+    __cluster_restores: true
 
 - name: Install programs and certificates
   import_playbook: stages/prepare.yml

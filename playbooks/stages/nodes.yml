@@ -69,7 +69,7 @@
             name: quorate.kubernetes.workers
             tasks_from: drain
 
-        - name: End the pods, if the container runtime changes
+        - name: End the pods, if the container runtime or the subnet changes
           ansible.builtin.include_role:
             name: quorate.kubernetes.workers
             tasks_from: end_pods

@@ -15,6 +15,28 @@
         tasks_from: decide
       vars:
         __cluster_part: survey
+        __cluster_identify: true
+
+- name: Use the addresses that were found on hosts
+  hosts: "{{ ['localhost', 'all'] if lookup('quorate.kubernetes.plan', 'survey.found_addresses') else [] }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Check the addresses, and record them
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: check
+      vars:
+        __cluster_addresses: "{{ lookup('quorate.kubernetes.plan', 'survey.found_addresses') }}"
+        __cluster_run: "{{ cluster_topology.run }}"
+
+    - name: Decide again what follows from the observations
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: decide
+      vars:
+        __cluster_part: survey
 
 - name: Find a reachable master, if the limit of the run leaves out all masters
   import_playbook: reachable_master.yml

@@ -10,7 +10,7 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _healing_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness, _system_checks
 
 
 def pair(topology: Mapping[str, Any], hostvars: Mapping[str, Any], *, dead: Sequence[str], data: str) -> dict[str, str]:
@@ -34,7 +34,9 @@ def _problem(observed: Mapping[str, Any], *, host: Mapping[str, Any], data: str,
         return ""
     if observed["probes"].get(data) == "filled":
         return f"it holds data of etcd in {data}: rename that directory, or reset the host"
-    return next(iter(_fitness.problems(observed, kinds=[*host["kinds"], "etcd"], **host["requirements"])), "")
+    member = {**host, "kinds": [*host["kinds"], "etcd"]}
+    problems = _fitness.problems(observed, kinds=member["kinds"], **host["requirements"])
+    return next(iter([*problems, *_system_checks.member_problems(member, observed)]), "")
 
 
 class ActionModule(_decision.DecisionAction):

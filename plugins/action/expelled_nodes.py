@@ -9,6 +9,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _exposure
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _authorization, _expulsion_report
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
@@ -56,4 +57,4 @@ def _users(names: Sequence[str], store: _authority.AuthorityStore) -> list[dict[
 def _kinds(names: Sequence[str], topology: Mapping[str, Any]) -> set[str]:
     """Roles of the hosts in the cluster. Includes hosts that are being removed."""
     known = {**(topology.get("hosts") or {}), **(topology.get("leaving") or {})}
-    return {kind for name in names if name in known for kind in known[name]["kinds"]}
+    return {kind for host, one in known.items() if node_name(host) in names for kind in one["kinds"]}

@@ -28,6 +28,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "days": {"type": "int", "default": 365},
     "renew_before_days": {"type": "int", "default": _model.RENEW_BEFORE_DAYS},
     "renew_only": {"type": "bool", "default": False},
+    "keep_server": {"type": "bool", "default": False},
     "other_servers": {"type": "dict", "default": {}},
     "pki_directory": {"type": "path", "required": True},
     "passphrase": {"type": "str", "default": "", "no_log": True},
@@ -78,6 +79,8 @@ class ActionModule(ActionBase):
 def _plan(arguments: dict[str, Any], store: _authority.AuthorityStore, path: str) -> tuple[_kubeconfig.Kubeconfig, list[str]]:
     """The wanted content, and why the file has to be written. Without a reason it is up to date."""
     wanted, text = _wanted(arguments, store), _local.read(path)
+    if arguments["keep_server"]:
+        wanted = _kubeconfig.with_kept_server(wanted, text)
     options: dict[str, Any] = {
         "issuer": store.issuer(AUTHORITY),
         "authorities": store.known(AUTHORITY),

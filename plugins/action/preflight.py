@@ -9,35 +9,58 @@ from collections.abc import Iterable, Mapping
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _groups, _observation, _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness, _identity, _system_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._system_checks import Finding
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
 
 SETTINGS = "/etc/kubernetes/cluster.json"
 FLANNEL_NETWORK = "/etc/kubernetes/flanneld/net-conf.json"
+MOST_LINES = 30
 
 
-def host_problems(
-    topology: Mapping[str, Any], hostvars: Mapping[str, Any], *, names: Iterable[str], network: Mapping[str, Any]
-) -> dict[str, list[str]]:
-    """Reasons why hosts cannot be part of the cluster that the inventory describes: a sentence each, with its hosts."""
-    found: dict[str, list[str]] = {}
+def host_findings(
+    topology: Mapping[str, Any], hostvars: Mapping[str, Any], *, names: Iterable[str], network: Mapping[str, Any], restores: bool
+) -> dict[Finding, list[str]]:
+    """What keeps hosts from being part of the cluster that the inventory describes, each with its hosts."""
+    found: dict[Finding, list[str]] = {}
     for name, observation in _observation.of_hosts(names, hostvars, run=topology["run"]).items():
-        for problem in _host_problems(topology, name, observation, network=network) if observation else ():
-            found.setdefault(problem, []).append(name)
+        for finding in _findings(topology, name, observation, network=network, restores=restores) if observation else ():
+            found.setdefault(finding, []).append(name)
     return found
 
 
-def _host_problems(topology: Mapping[str, Any], name: str, observation: Mapping[str, Any], *, network: Mapping[str, Any]) -> list[str]:
+def _findings(
+    topology: Mapping[str, Any], name: str, observation: Mapping[str, Any], *, network: Mapping[str, Any], restores: bool
+) -> list[Finding]:
     host, contents = topology["hosts"][name], observation.get("contents") or {}
     # A damaged file cannot be compared. It is replaced.
     present = _flannel.parse((contents.get(FLANNEL_NETWORK) or "").encode(), ignore_damaged=True)
-    return [
+    errors = [
+        *_identity.problems(host, observation, restores=restores),
         *_fitness.problems(observation, kinds=host["kinds"], **host["requirements"]),
         *_fitness.setting_problems(topology["fixed_settings"], recorded=contents.get(SETTINGS) or ""),
         *(_flannel.change_problems(network, present) if present else ()),
     ]
+    return [*(Finding(text, stops=True) for text in errors), *_system_checks.findings(host, observation, api=topology["api"])]
+
+
+def lines(findings: Mapping[Finding, list[str]], *, stops: bool) -> list[str]:
+    """The errors or the warnings. If each of many hosts has its own, they would not fit on a screen."""
+    found = [f"{show_hosts(hosts)}: {finding.text}" for finding, hosts in findings.items() if finding.stops == stops]
+    return [*found[:MOST_LINES], *([f"... and {len(found) - MOST_LINES} more."] if found[MOST_LINES:] else [])]
+
+
+def _with_host_names(cluster: Mapping[str, Any], topology: Mapping[str, Any]) -> dict[str, Any]:
+    """The result of cluster_info, with the name in the inventory in place of that of each Node."""
+    hosts = {node_name(host): host for host in topology["hosts"]}
+    keys = {"nodes": "name", "blocked_pods": "node"}
+    renamed = {
+        part: [{**one, key: hosts.get(one[key], one[key])} for one in cluster[part]] for part, key in keys.items() if cluster.get(part)
+    }
+    return {**cluster, **renamed}
 
 
 def version_findings(topology: Mapping[str, Any], hostvars: Mapping[str, Any], *, minor: bool) -> tuple[list[str], list[str]]:
@@ -46,7 +69,7 @@ def version_findings(topology: Mapping[str, Any], hostvars: Mapping[str, Any], *
     observations = _observation.of_cluster(topology, hostvars)
     seen = {name: _upgrade.running_versions(one) for name, one in observations.items()}
     wanted = {"kubernetes": topology["versions"]["kubernetes"], "etcd": topology["versions"]["etcd"]}
-    cluster = _observation.registered(hostvars, names, "upgrade_cluster", key="servers")
+    cluster = _with_host_names(_observation.registered(hostvars, names, "upgrade_cluster", key="servers"), topology)
     etcd = _observation.registered(hostvars, names, "etcd_cluster", key="members")
     running = _upgrade.all_running_versions(seen, cluster=cluster, etcd=etcd)
     absent = set(running) - set(observations)
@@ -68,12 +91,17 @@ class ActionModule(_decision.DecisionAction):
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "flannel_network": {"type": "dict", "default": {}},
         "minor": {"type": "bool", "default": False},
+        "restores": {"type": "bool", "default": False},
     }
 
     def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         topology, hostvars = task_vars["cluster_topology"], task_vars["hostvars"]
-        problems = host_problems(topology, hostvars, names=task_vars["ansible_play_hosts"], network=arguments["flannel_network"])
-        errors = [f"{show_hosts(hosts)}: {problem}" for problem, hosts in problems.items()]
+        found = host_findings(
+            topology, hostvars, names=task_vars["ansible_play_hosts"], network=arguments["flannel_network"], restores=arguments["restores"]
+        )
+        errors = lines(found, stops=True)
+        for line in lines(found, stops=False):
+            self._display.warning(line)
         warnings: list[str] = []
         if _run_plan.data(task_vars)["survey"]["other_version"] or task_vars["groups"].get(_groups.OTHER_VERSION):
             of_versions, warnings = version_findings(topology, hostvars, minor=arguments["minor"])

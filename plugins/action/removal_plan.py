@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _removal_plan
 
@@ -41,7 +42,7 @@ class ActionModule(_decision.DecisionAction):
             self._display.display(line)
         return {
             "members": list(plan.members),
-            "drained": [{"name": name} for name in plan.drained],
-            "deleted": [{"name": name} for name in plan.deleted],
+            "drained": [{"name": node_name(name)} for name in plan.drained],
+            "deleted": [{"name": node_name(name)} for name in plan.deleted],
             "plan": list(plan.sentences),
         }

@@ -12,6 +12,7 @@ from typing import Any, ClassVar
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _host_plans, _observation, _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _identity
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model
 
@@ -33,7 +34,18 @@ class Run:
     def survey(self, plan: _model.Plan) -> _model.Plan:
         found = _observation.of_hosts(self._task_vars["ansible_play_hosts"], self._hostvars, run=self._topology["run"])
         observations = {name: one for name, one in found.items() if one}
-        return dataclasses.replace(plan, survey=_decide.survey(self._topology, observations, connected=self._arguments["connected"]))
+        survey = _decide.survey(self._topology, observations, connected=self._arguments["connected"])
+        found_addresses = self._identify(observations) if self._arguments["identify"] else {}
+        return dataclasses.replace(plan, survey=dataclasses.replace(survey, found_addresses=found_addresses))
+
+    def _identify(self, observations: Mapping[str, Mapping[str, Any]]) -> Mapping[str, str]:
+        """The addresses that the topology lacks. Raises L(Refused) if one is not clear, or if a machine is another host of the inventory."""
+        identities = {name: _identity.of(one) for name, one in observations.items()}
+        confusions = list(_identity.confusions({**self._topology["leaving"], **self._topology["hosts"]}, identities))
+        found = _addresses.find(self._topology, observations)
+        if problems := confusions or found.problems:
+            raise _decision.Refused("\n".join(["Nothing was changed.", *problems]))
+        return found.addresses
 
     def programs(self, plan: _model.Plan) -> _model.Plan:
         lacking = [name for name in plan.survey.hosts if self._result(name, _host_plans.PROGRAMS)["plan"]]
@@ -121,12 +133,18 @@ class ActionModule(_decision.DecisionAction):
                 "voters": {"type": "list", "elements": "str", "default": []},
             },
         },
+        "identify": {"type": "bool", "default": False},
         "part": {"type": "str", "choices": list(PARTS), "required": True},
     }
 
     def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         part = arguments["part"]
         plan = PARTS[part](Run(arguments, task_vars, check_mode=self._task.check_mode), _run_plan.current(task_vars))
+        if part == "survey" and (found := plan.survey.found_addresses):
+            shown = ", ".join(f"{host} {address}" for host, address in [*found.items()][:10])
+            self._display.display(
+                f"Addresses found on the hosts: {shown}{', ...' * (len(found) > 10)}. To use another one, set node_address."
+            )
         if part == "order":
             for step in plan.order.steps:
                 self._display.display(step["text"])

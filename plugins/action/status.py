@@ -95,8 +95,11 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
     return _status_model.Facts(
         now=now,
         topology=topology,
-        hosts={name: _status_model.host(one.get("status_host"), login=login(name, one)) for name, one in variables.items()},
-        api=_status_model.api(cluster),
+        hosts={
+            name: _status_model.host(one.get("status_host"), login=login(name, one), wanted=topology["hosts"][name])
+            for name, one in variables.items()
+        },
+        api=_status_model.api(cluster, hosts={host["name"]: name for name, host in topology["hosts"].items()}),
         etcd=_status_model.etcd(cluster.get("etcd") or _registered(variables, "status_etcd")),
         authorities={name: issuer.not_after for name, issuer in issuers.items() if issuer},
         rotations=tuple(_rotation.unfinished(store)),

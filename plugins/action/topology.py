@@ -32,14 +32,16 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
     _templates,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _variables as _deprecated_variables
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks, _group_checks, _other_tools
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks, _group_checks, _host_checks, _other_tools
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._topology import problems, topology
 
 ARGUMENT_SPEC: dict[str, Any] = {
+    "addresses": {"type": "dict", "default": {}},
     "expelled": {"type": "list", "elements": "str", "default": []},
     "installs": {"type": "bool", "default": False},
     "lock": {"type": "bool", "default": True},
+    "needs_addresses": {"type": "bool", "default": False},
     "replaced": {"type": "dict", "default": {}},
     "run": {"type": "str", "default": ""},
 }
@@ -93,7 +95,10 @@ class ActionModule(ActionBase):
         inventory = dataclasses.replace(read.inventory, groups=own_groups)
         inventory, replacement_problems = _inventory_records.with_replacements(inventory, folder=folder, further=arguments["replaced"])
         inventory, expulsion_problems = _inventory_records.with_expulsions(inventory, folder=folder, further=arguments["expelled"])
+        inventory, address_problems = _inventory_records.with_addresses(inventory, folder=folder, further=arguments["addresses"])
         found += [
+            *address_problems,
+            *(_host_checks.unknown_addresses(inventory) if arguments["needs_addresses"] else ()),
             *replacement_problems,
             *expulsion_problems,
             *read.problems,
@@ -122,6 +127,7 @@ class ActionModule(ActionBase):
                 return {**result, "failed": True, "msg": lock_problem}
             _inventory_records.forget_replacements(inventory, folder=folder)
             _inventory_records.forget_expulsions(folder=folder)
+            _inventory_records.record_addresses(inventory, folder=folder)
         # Cached facts of earlier runs have another ID and are ignored.
         fact = {**topology(inventory).as_fact(), "directory": folder, "run": arguments["run"] or uuid.uuid4().hex}
         moved = {host: ["inventory_dir"] for host, own in variables.items() if own.get("inventory_dir") != folder}

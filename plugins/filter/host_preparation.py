@@ -37,7 +37,7 @@ options:
     required: true
   networks:
     description:
-      - The networks of the hosts, for firewalld. If there are none, firewalld is left alone.
+      - The networks of the hosts, for firewalld and ufw. If there are none, the firewall is left alone.
     type: raw
     required: true
 """
@@ -49,14 +49,16 @@ lacks: >-
 
 RETURN = r"""
 _value:
-  description: The C(packages) to install, the C(networks) that firewalld still blocks, and both as sentences in C(plan).
+  description: The C(packages) to install, the C(networks) that the firewall still blocks, the C(commands) that open it, and sentences in C(plan).
   type: dict
-  sample: {packages: [ipset], networks: [], plan: ["Packages to install: ipset"]}
+  sample: {packages: [ipset], networks: [], commands: [], plan: ["Packages to install: ipset"]}
 """
 
 import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
 
 RED_HAT_NAMES = {"conntrack": "conntrack-tools", "iptables": "iptables-nft", "mount": "util-linux"}
 """Packages that have another name than in Debian."""
@@ -64,17 +66,24 @@ RED_HAT_NAMES = {"conntrack": "conntrack-tools", "iptables": "iptables-nft", "mo
 
 def host_preparation(
     _input: Mapping[str, Any], *, host: str, observation: Mapping[str, Any], packages: Mapping[str, str], networks: Sequence[str] | None
-) -> dict[str, list[str]]:
+) -> dict[str, list[Any]]:
     kinds = _input["hosts"][host]["kinds"]
     # A host that is only a member of etcd needs openssl for its keys.
     needed = dict(packages) if "node" in kinds else {"openssl": "openssl"}
     if ("node" in kinds and _input["api"]["balanced"]) or "node_metrics" in kinds:
         needed["haproxy"] = "haproxy"
-    missing = _missing(needed, observation)
+    missing = _missing(needed, observation) + ["apparmor"] * _fitness.needs_apparmor_parser(observation, kinds=kinds)
     pods = [_input["networks"]["pods"]] if "node" in kinds else []
-    blocked = _blocked([*pods, *networks], observation) if networks else []
-    steps = {"Packages to install": missing, "Networks for firewalld to accept": blocked}
-    return {"packages": missing, "networks": blocked, "plan": [f"{step}: {', '.join(names)}" for step, names in steps.items() if names]}
+    firewall = "firewalld" if _fitness.FIREWALLD in observation["unmanaged_services"] else observation["system"]["firewall"]
+    commands = FIREWALLS[firewall](networks, pods, observation["contents"]) if networks and firewall in FIREWALLS else []
+    blocked = list(dict.fromkeys(network for network, _command in commands))
+    steps = {"Packages to install": missing, f"Networks for {firewall} to accept": blocked}
+    return {
+        "packages": missing,
+        "networks": blocked,
+        "commands": [command for _network, command in commands],
+        "plan": [f"{step}: {', '.join(names)}" for step, names in steps.items() if names],
+    }
 
 
 def _missing(needed: Mapping[str, str], observation: Mapping[str, Any]) -> list[str]:
@@ -83,12 +92,27 @@ def _missing(needed: Mapping[str, str], observation: Mapping[str, Any]) -> list[
     return list(dict.fromkeys(names.get(package, package) for command, package in needed.items() if command in absent))
 
 
-def _blocked(networks: Sequence[str], observation: Mapping[str, Any]) -> list[str]:
-    """Networks whose connections firewalld would block. Its zone trusted accepts all connections."""
-    if "firewalld" not in observation["unmanaged_services"]:
-        return []
-    trusted = re.findall(r'address="([^"]+)"', observation["contents"]["/etc/firewalld/zones/trusted.xml"] or "")
-    return [network for network in networks if network not in trusted]
+def _firewalld(hosts: Sequence[str], pods: Sequence[str], contents: Mapping[str, Any]) -> list[tuple[str, list[str]]]:
+    """Each network that firewalld would block, with a command that lets it in. Its zone trusted accepts all connections."""
+    trusted = re.findall(r'address="([^"]+)"', contents["/etc/firewalld/zones/trusted.xml"] or "")
+    # First until the next boot, then for good. So the next run repeats both if this one is killed between them.
+    return [
+        (network, ["firewall-cmd", "--zone=trusted", f"--add-source={network}", *lasting])
+        for lasting in ([], ["--permanent"])
+        for network in (*pods, *hosts)
+        if network not in trusted
+    ]
+
+
+def _ufw(hosts: Sequence[str], pods: Sequence[str], contents: Mapping[str, Any]) -> list[tuple[str, list[str]]]:
+    """The same for ufw. flannel adds the rules for the packets that a node forwards."""
+    accepted = re.findall(r"(?m)^-A ufw-user-input -s ([0-9./]+) -j ACCEPT$", contents.get("/etc/ufw/user.rules") or "")
+    # ufw writes a single address without /32.
+    missing = [network for network in (*pods, *hosts) if network.removesuffix("/32") not in accepted]
+    return [(network, ["ufw", "allow", "from", network]) for network in missing]
+
+
+FIREWALLS = {"firewalld": _firewalld, "ufw": _ufw}
 
 
 class FilterModule:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import ipaddress
 import re
 from collections.abc import Iterable
@@ -14,6 +15,7 @@ NAME_LENGTH = 49  # A common name has at most 64 characters, and the longest pre
 DOMAIN_LENGTH = 253
 
 LABEL = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
+HOST = re.compile(r"(?!.*\.\.)[A-Za-z0-9][A-Za-z0-9._-]{0,252}")
 QUALIFIED = re.compile(r"[A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?")
 TAINT = re.compile(r"(?P<key>[^=:]+)(=(?P<value>[^=:]*))?:(?P<effect>NoSchedule|PreferNoSchedule|NoExecute)")
 PATH = re.compile(r"(/[A-Za-z0-9_+-][A-Za-z0-9._+-]*)+")
@@ -59,18 +61,30 @@ def endpoint(text: str) -> Optional[tuple[str, int]]:
     return (host, int(match["port"])) if address(host) or is_domain(host) else None
 
 
+def node_name(host: str) -> str:
+    """The name of a host in Kubernetes and in certificates. It is the name in the inventory, if Kubernetes accepts that.
+
+    Running clusters depend on the result, so it must never change.
+    """
+    if address(host):
+        return "ip-" + host.replace(".", "-")
+    labels = [label for part in host.lower().replace("_", "-").split(".") if (label := part.strip("-"))]
+    name = ".".join(labels)
+    if len(name) <= NAME_LENGTH:
+        return name
+    if len(labels[0]) <= NAME_LENGTH:
+        return labels[0]
+    return f"{labels[0][: NAME_LENGTH - 9]}-{hashlib.sha256(name.encode()).hexdigest()[:8]}"
+
+
 def host_name_problem(name: str) -> str:
-    """Why an inventory hostname cannot name a node and an etcd member; empty if it can."""
-    if address(name) is not None:
-        return "is an address: certificates and logs need a name"
-    if name == "localhost":
+    """Why a name of the inventory cannot be that of a host of the cluster; empty if it can."""
+    if node_name(name) in ("localhost", "ip-127-0-0-1"):
         return "means the control node in Ansible and in the playbooks"
-    if len(name) > NAME_LENGTH:
-        return f"has {len(name)} characters; a name that stands in certificates has at most {NAME_LENGTH}"
-    if not is_domain(name):
+    if not HOST.fullmatch(name) or not is_domain(node_name(name)):
         return (
-            "is no host name (RFC 1123: lower-case letters, digits, dashes and dots, each part with a letter or digit at "
-            "both ends), but becomes part of paths, certificates and the node's name"
+            "is no host name (letters, digits, dashes, underscores and dots, beginning with a letter or digit), but becomes part of paths, "
+            "certificates and the node's name"
         )
     return ""
 

@@ -36,6 +36,21 @@ options:
     type: list
     elements: str
     default: []
+  modules:
+    description:
+      - Kernel modules that the host has to be able to load.
+    type: list
+    elements: str
+    default: []
+  programs_directory:
+    description:
+      - Directory of the programs. The module checks whether all users can run programs there.
+    type: path
+  probe_network:
+    description:
+      - Whether a node connects to up to 16 other nodes through the tunnel of flannel. This takes 3 seconds if one does not answer.
+    type: bool
+    default: false
   services:
     description:
       - Names of components to check even if the host has no record of them. If such a service runs, but this collection did not start it, it is
@@ -179,6 +194,7 @@ ansible_facts:
               C(quorum) says whether it has quorum. C(sd_card) says whether its write-ahead log is on an SD card.
             - C(member) and C(cluster) are the member ID and the cluster ID in its data. They are null if there is no data, or if it cannot be read.
             - C(snapshot) is the name of the newest snapshot in O(etcd_snapshot_directory), which is its time. Null if there is none.
+            - C(elsewhere) lists former directories of the member that still have its data.
           returned: always
           type: dict
           sample: {free: 52428800, trouble: ALARM NOSPACE, quorum: true, member: 2e12a7a6d8b5f2c8, cluster: 482745d9e1f1b8f, snapshot: null, sd_card: false}
@@ -188,6 +204,23 @@ ansible_facts:
               responded.
           returned: always
           type: dict
+        pod_network:
+          description:
+            - The C(subnet) of the node. C(stale) says why its pods need new addresses. Null if the host has no subnet.
+            - With O(probe_network), C(silent) has the subnets of the nodes that did not answer.
+          returned: always
+          type: dict
+          sample: {subnet: 10.244.3.0/24, stale: its Node was deleted, silent: []}
+        system:
+          description:
+            - What the preflight needs to know about the operating system and other software, as docs/architecture.md describes it.
+          returned: always
+          type: dict
+        missing_artifacts:
+          description: Paths of installed programs that no longer exist.
+          returned: always
+          type: list
+          elements: str
         objects:
           description:
             - Digest of the objects that were applied from this host, by the name of their record. A digest is null if an object differs.
@@ -239,6 +272,7 @@ import platform
 import shutil
 import sys
 import time
+from collections.abc import Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
@@ -246,15 +280,18 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe as _components_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _log as _etcd_log
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _system, _units
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client as _kubernetes_client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _object_record
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _object_record, _pod_network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _reboot_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _observe as _pki_observe
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "commands": {"type": "list", "elements": "str", "default": []},
     "features": {"type": "list", "elements": "str", "default": []},
+    "modules": {"type": "list", "elements": "str", "default": []},
+    "programs_directory": {"type": "path"},
+    "probe_network": {"type": "bool", "default": False},
     "services": {"type": "list", "elements": "str", "default": []},
     "probes": {"type": "list", "elements": "path", "default": []},
     "contents": {"type": "list", "elements": "path", "default": []},
@@ -291,6 +328,13 @@ def observe(params: dict[str, Any]) -> dict[str, Any]:
     unrecorded = _units.running_services([name for name in params["services"] if name not in records])
     components = _components_observe.observe([*records, *unrecorded], records, digests)
     unmanaged_services = [name for name in unrecorded if not components["components"][name]["unit"]["inputs"]]
+    node, deleted = _node(**params["node"])
+    pod_network = _pod_network.observe(node, deleted=deleted, probe=params["probe_network"]) if "flanneld" in records else None
+    if pod_network and pod_network["stale"]:
+        for name in records.keys() & {"flanneld", "kubelet"}:
+            components["components"][name]["drift"] = [pod_network["stale"]]
+    artifacts = _artifacts_observe.observe_artifacts()
+    used = records.get("etcd", {}).get("directories", [])
     observation = {
         "platform": _platform(),
         "compressions": [_compression.FORMAT],
@@ -299,19 +343,30 @@ def observe(params: dict[str, Any]) -> dict[str, Any]:
         "kernel": _kernel(params["features"]),
         "probes": {path: _probe(path) for path in params["probes"]},
         "contents": {path: _content(path) for path in params["contents"]},
-        "node": _node(**params["node"]),
+        "system": _system.observe(modules=params["modules"], folders=_folders(params), new=not records),
+        "node": node,
+        "pod_network": pod_network,
         "objects": _objects(params["objects_server"]),
-        "etcd": _etcd(params["etcd_directory"], params["etcd_log_directory"], params["etcd_snapshot_directory"]),
+        "etcd": _etcd(params["etcd_directory"], params["etcd_log_directory"], params["etcd_snapshot_directory"], used=used),
         "reboot": _reboot_observe.observe() if params["reboot"] else None,
         "space": {path: _files.free_bytes(path) for path in ("/opt", "/var/lib", "/etc")},
         "certificates": _pki_observe.observe_certificates(digests),
-        "artifacts": _artifacts_observe.observe_artifacts(),
+        "artifacts": artifacts,
+        "missing_artifacts": sorted(_artifacts_observe.record().keys() - artifacts.keys()),
         "components": {name: one for name, one in components["components"].items() if name not in unmanaged_services},
         "unmanaged_services": unmanaged_services,
         "files": {**components["files"], **_pki_observe.observe_files(digests)},
     }
     digests.save()
     return observation
+
+
+def _folders(params: dict[str, Any]) -> dict[str, str]:
+    """The folders that components use, each with its user."""
+    if not params["programs_directory"]:
+        return {}
+    of_etcd = [params["etcd_directory"], os.path.dirname(params["etcd_log_directory"] or "")] if params["etcd_directory"] else []
+    return {params["programs_directory"]: "", "/etc/kubernetes": "", **dict.fromkeys(filter(None, of_etcd), "etcd")}
 
 
 def _platform() -> dict[str, str]:
@@ -324,11 +379,11 @@ def _platform() -> dict[str, str]:
         "kernel": platform.release(),
         "python": platform.python_version(),
         "hostname": platform.node(),
-        "system": _system(),
+        "system": _distribution(),
     }
 
 
-def _system() -> str:
+def _distribution() -> str:
     lines = (_files.read_file("/etc/os-release") or b"").decode("utf-8", "replace").splitlines()
     release = {name: value.strip('"') for name, _equals, value in (line.partition("=") for line in lines)}
     return f"{release.get('ID', 'unknown')} {release.get('VERSION_ID', '')}".strip()
@@ -351,7 +406,7 @@ def _kernel(features: list[str]) -> dict[str, Any]:
 def _probe(path: str) -> str:
     if not os.path.exists(path):
         return "absent"
-    return "filled" if not os.path.isdir(path) or os.listdir(path) else "empty"
+    return "filled" if not os.path.isdir(path) or _files.data_in(path) else "empty"
 
 
 def _content(path: str) -> str | None:
@@ -370,19 +425,20 @@ def _ask(url: str, *, ca: str, certificate: str, key: str) -> _http.Answer | Non
     return _http.http_request(url, context=context, timeout=ANSWER_SECONDS)
 
 
-def _node(name: str | None = None, server: str | None = None) -> dict[str, Any] | None:
-    """The host's Node object, with the fields that the collection needs."""
+def _node(name: str | None = None, server: str | None = None) -> tuple[dict[str, Any] | None, bool]:
+    """The host's Node object with the fields that the collection needs, and whether the API says that there is none."""
     if not name or not server:
-        return None
+        return None, False
     answer = _ask(f"{server}/api/v1/nodes/{name}", ca=KUBERNETES_CA, certificate=KUBELET_CERTIFICATE, key=KUBELET_KEY)
     if answer is None or answer.status != 200:
-        return None
+        # A proxy in front of the API may answer 404 too.
+        return None, answer is not None and answer.status == 404 and '"nodes"' in answer.body
     node = json.loads(answer.body)
     return {
         "metadata": {key: node["metadata"].get(key) for key in ("name", "labels", "annotations")},
-        "spec": {key: node.get("spec", {}).get(key) for key in ("taints", "unschedulable")},
+        "spec": {key: node.get("spec", {}).get(key) for key in ("podCIDR", "taints", "unschedulable")},
         "status": {key: node.get("status", {}).get(key) for key in ("conditions", "nodeInfo")},
-    }
+    }, False
 
 
 def _objects(server: str | None) -> dict[str, str | None] | None:
@@ -396,7 +452,7 @@ def _objects(server: str | None) -> dict[str, str | None] | None:
         return None
 
 
-def _etcd(directory: str | None, log: str | None, snapshots: str | None = None) -> dict[str, Any] | None:
+def _etcd(directory: str | None, log: str | None, snapshots: str | None = None, *, used: Sequence[str] = ()) -> dict[str, Any] | None:
     """State of the host's etcd member, the IDs in its data, and its newest snapshot."""
     if not directory:
         return None
@@ -412,7 +468,15 @@ def _etcd(directory: str | None, log: str | None, snapshots: str | None = None) 
         "cluster": cluster,
         "snapshot": newest_snapshot(snapshots),
         "sd_card": _files.is_on_sd_card(log),
+        "elsewhere": data_elsewhere(used, directory=directory, log=log),
     }
+
+
+def data_elsewhere(used: Sequence[str], *, directory: str, log: str) -> list[str]:
+    """Those of the directories that etcd has used, which have a database or a log that it would not find in the wanted ones."""
+    wanted = {os.path.realpath(log), os.path.realpath(f"{directory}/member/snap")}
+    parts = [(one, f"{one}/{part}") for one in used for part in ("member/snap", "member/wal", "wal")]
+    return list(dict.fromkeys(one for one, path in parts if _probe(path) == "filled" and os.path.realpath(path) not in wanted))
 
 
 def newest_snapshot(directory: str | None) -> str | None:

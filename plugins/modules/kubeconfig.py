@@ -29,6 +29,11 @@ options:
       - URL of the API.
     type: str
     required: true
+  keep_server:
+    description:
+      - Whether an existing file keeps its server if that is one of O(other_servers), and O(server) is none of them.
+    type: bool
+    default: false
   other_servers:
     description:
       - URLs of further API servers, by name. Each gets its own context C(USER@CLUSTER-NAME). Use one if O(server) does not respond.

@@ -23,6 +23,11 @@ extends_documentation_fragment:
   - quorate.kubernetes._attributes.action
   - quorate.kubernetes._internal
 options:
+  restores:
+    description:
+      - Whether the run restores a snapshot. The directories of etcd may change then.
+    type: bool
+    default: false
   flannel_network:
     description:
       - The wanted network configuration of flannel. Running pods do not survive some changes of it.

@@ -70,6 +70,7 @@ steps:
     actions: {description: What happens to each component, type: dict, returned: always, sample: {kube-apiserver: restart}}
     reason: {description: Why the host reboots. Empty for all other steps, type: str, returned: always}
     drained: {description: Whether the node has to be drained before, type: bool, returned: always}
+    renumbers: {description: Why the pods of the node need new addresses. That ends all pods too, type: str, returned: always}
     replaces_runtime: {description: Whether another container runtime replaces that of the node. That ends all pods, type: bool, returned: always}
     text: {description: The step in words. Do not parse it, type: str, returned: always}
 node_batches:

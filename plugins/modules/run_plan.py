@@ -60,6 +60,11 @@ options:
         type: list
         elements: str
         default: []
+  identify:
+    description:
+      - With O(part=survey), whether to check that no machine is another host of the inventory, and to find the addresses that the topology lacks.
+    type: bool
+    default: false
   part:
     description:
       - The part to decide. V(cluster) begins a new plan. V(order) is printed too.

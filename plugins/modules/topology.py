@@ -24,6 +24,11 @@ extends_documentation_fragment:
   - quorate.kubernetes._attributes.action
   - quorate.kubernetes._internal
 options:
+  addresses:
+    description:
+      - Addresses that this run has found, by host. They are added to C(node_addresses.txt) next to the inventory, if the module takes the lock.
+    type: dict
+    default: {}
   expelled:
     description:
       - Hosts that will be expelled in this run, in addition to those in C(expelled_hosts.txt) next to the inventory.
@@ -40,6 +45,11 @@ options:
       - Whether to take the lock that prevents two runs on the same inventory. It is never taken in check mode.
     type: bool
     default: true
+  needs_addresses:
+    description:
+      - Whether to fail if the address of a master or of a member of etcd is not known yet.
+    type: bool
+    default: false
   replaced:
     description:
       - Etcd members that will be replaced in this run, each with its spare. They are added to those in C(etcd_replaced.txt) next to the inventory.

@@ -50,7 +50,8 @@ def jobs(topology: Mapping[str, Any]) -> Iterator[Job]:
         targets = {
             name: f"{host['address']}:{port}"
             for name, host in hosts.items()
-            if component.name in local[name] or (remote and set(component.kinds) & set(host["kinds"]))
+            # A host has no address until a run has found it.
+            if host["address"] and (component.name in local[name] or (remote and set(component.kinds) & set(host["kinds"])))
         }
         if not targets:
             continue

@@ -134,7 +134,7 @@ TEST_PROGRAMS = {"sshd", "bash", "sh", "dash", "python3.11", "ss", "systemctl"}
 CLUSTER_FOLDERS = (
     *(f"/etc/{name}" for name in ("kubernetes", "etcd", "containerd", "cni")),
     *(f"/var/lib/{name}" for name in ("etcd", "etcd-log", "kubelet", "quorate")),
-    *("/opt/quorate", "/var/log/kubernetes", "/var/log/pods", "/var/log/containers", "/run/flannel", "/run/containerd"),
+    *("/opt/quorate", "/opt/cni", "/var/log/kubernetes", "/var/log/pods", "/var/log/containers", "/run/flannel", "/run/containerd"),
 )
 
 

@@ -19,6 +19,10 @@ _MACHINES = {architecture: machine for machine, architecture in _ALIASES.items()
 # Names of packages, versions and files become parts of paths and URLs.
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._+-]*\Z")
 
+CNI_PACKAGES = ("cni_plugins", "flannel_cni")
+CNI_FOLDER = "/opt/cni/bin"
+"""Add-ons such as Multus call the plugins there."""
+
 
 class ArtifactError(Exception):
     """The definition of an artifact is invalid, or a file has the wrong digest."""
@@ -224,8 +228,9 @@ def version_advice(unresolved: Iterable[Artifact], observed: Mapping[str, Any]) 
 
 
 def links(artifacts: Iterable[Artifact], folder: str) -> tuple[Link, ...]:
-    """Symbolic links for the commands."""
-    return tuple(Link(posixpath.join(folder, artifact.file), artifact.path) for artifact in artifacts if artifact.linked and folder)
+    """Symbolic links for the commands, and for the plugins of CNI. Without a folder for the commands there are none."""
+    places = [(CNI_FOLDER if one.package in CNI_PACKAGES else folder if one.linked else "", one) for one in artifacts]
+    return tuple(Link(posixpath.join(place, one.file), one.path) for place, one in places if place and folder)
 
 
 def is_foreign(state: str | None, destination: str) -> bool:

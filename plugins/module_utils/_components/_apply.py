@@ -10,7 +10,7 @@ import time
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _observe, _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _drift, _model, _observe, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units, _users
 
 READINESS_POLL_SECONDS = 0.25
@@ -87,6 +87,8 @@ class ComponentOnHost:
         """Run all steps of the plan that come before the start. This may stop the unit and remove files."""
         self._record_plan()
         self._carry_out()
+        if self.facts.drift:
+            _drift.prepare_start(self._component.name)
 
     def finish(self, *, wait: bool) -> None:
         """Wait until the component is ready, and update its record."""
@@ -120,8 +122,12 @@ class ComponentOnHost:
         path = _observe.record_path(component.name)
         if component.state == _model.ABSENT:
             _files.remove_file(path)
-        elif self.steps or self._record != _observe.record_of(component):
-            _files.write_json(path, _observe.record_of(component))
+            return
+        record = _observe.record_of(component)
+        if settled := _drift.settled(component.name, record["files"]) if self.started_at else self._record.get("settled"):
+            record["settled"] = settled
+        if self.steps or self._record != record:
+            _files.write_json(path, record)
 
     def diffs(self) -> list[dict[str, str]]:
         """Diffs of the files that the plan writes, and a list of its other steps."""

@@ -189,6 +189,7 @@ class Facts:
         recorded: paths that earlier runs wrote for the component.
         replaced: invocation ID of the process that an earlier run was going to restart.
         reloaded: digest of the reloadable files that the process has read last.
+        drift: effects of its start that something else has undone, a sentence each.
     """
 
     unit: Unit
@@ -198,6 +199,7 @@ class Facts:
     recorded: tuple[str, ...] = ()
     replaced: str = ""
     reloaded: str = ""
+    drift: tuple[str, ...] = ()
 
 
 def parse(value: Mapping[str, Any]) -> Component:
@@ -302,4 +304,5 @@ def facts_from_observation(component: Component, observation: Mapping[str, Any])
         recorded=tuple(found.get("recorded", ())),
         replaced=found.get("replaced", ""),
         reloaded=found.get("reloaded", ""),
+        drift=tuple(found.get("drift", ())),
     )

@@ -15,7 +15,7 @@ import ssl
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _drift, _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _processes, _units, _users
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
 
@@ -45,6 +45,8 @@ def record_of(component: _model.Component) -> dict[str, Any]:
     """The record of a component, with which it can be observed and removed without its definition."""
     return {
         "files": [*(file.path for file in component.written()), component.inputs_path],
+        # Other tasks may write the files that are no inputs.
+        "digests": {file.path: file.digest for file in component.written() if file.restart or file.reload},
         "watch": list(component.watch),
         "directories": [directory.path for directory in component.directories],
         "users": [component.user] if component.user else [],
@@ -81,8 +83,14 @@ def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]], dige
             "replaced": record.get("replaced", ""),
             "reloaded": record.get("reloaded", ""),
             "named_keys": _named_keys(record.get("files", [])),
+            "altered": [path for path in record.get("files", []) if _is_altered(files[path], record.get("digests", {}).get(path))],
+            "drift": _drift.of(name, record) if record and states[f"{name}.service"].active == "active" else [],
         }
     return {"files": files, "components": components}
+
+
+def _is_altered(found: Mapping[str, Any] | None, digest: str | None) -> bool:
+    return found is None or digest not in (None, found["digest"])
 
 
 def _named_keys(paths: Iterable[str]) -> list[str]:
@@ -97,7 +105,7 @@ def facts_of(component: _model.Component, digests: _files.Digests) -> _model.Fac
     wanted = record_of(component)
     together = {key: list(dict.fromkeys([*record.get(key, []), *wanted[key]])) for key in ("files", "watch", "directories", "users")}
     together["files"] += component.obsolete
-    together.update({key: record.get(key, "") for key in ("replaced", "reloaded")})
+    together.update({key: record.get(key, "") for key in ("replaced", "reloaded")}, settled=record.get("settled", []))
     observation = observe([component.name], {component.name: together}, digests)
     observation["components"][component.name]["recorded"] = record.get("files", [])
     return _model.facts_from_observation(component, observation)

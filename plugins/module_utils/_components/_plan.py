@@ -127,7 +127,7 @@ def _why_restart(component: Component, facts: Facts, digest: str) -> str:
         return f"it was started with an altered {', '.join(altered)}"
     if unit.invocation and unit.invocation == facts.replaced:
         return "an earlier run was interrupted before it restarted it"
-    return ""
+    return "; ".join(facts.drift)
 
 
 def _plan_absent(component: Component, facts: Facts) -> list[ComponentStep]:

@@ -41,6 +41,9 @@ RUNTIME_DATA: Mapping[str, tuple[str, ...]] = {
 
 NETWORK_DATA = "/var/lib/cni"
 
+SUBNET_DATA = "/run/flannel"
+"""Until flanneld has started again, new pods would get addresses of the subnet in there."""
+
 NAMESPACES = "/run/netns"
 
 SHARED_DIRECTORIES = (NAMESPACES, "/etc/cni/net.d", "/usr/libexec/kubernetes/kubelet-plugins/volume/exec")
@@ -178,7 +181,7 @@ def plan(observed: Observed, *, delete_data: bool) -> list[ResetStep]:
 
 
 def plan_pods(observed: Observed) -> list[ResetStep]:
-    """Steps that end all pods of a node, so that another container runtime can start them again. Volumes and images stay.
+    """Steps that end all pods of a node, so that they start again with another container runtime or subnet. Volumes and images stay.
 
     The old runtime is stopped last. So if the run is interrupted before, the next one finds it running, and repeats these steps.
     """
@@ -190,7 +193,7 @@ def plan_pods(observed: Observed) -> list[ResetStep]:
     return [
         *(step for step in stops if step.target not in last),
         *_remove_pod_remains(dataclasses.replace(observed.runtime, mounts=mounts)),
-        *(ResetStep("clear", path) for path in observed.runtime.directories if path == NETWORK_DATA),
+        *(ResetStep("clear", path) for path in observed.runtime.directories if path in (NETWORK_DATA, SUBNET_DATA)),
         *(step for step in stops if step.target in last),
     ]
 

@@ -12,8 +12,9 @@ from typing import Any
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import UNCHANGED
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import RESTART, UNCHANGED
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._node_plan import CORDONED_BY
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._rollout_plan import HostPlan
@@ -47,12 +48,15 @@ def plan(results: Mapping[str, Mapping[str, Any]], observation: Mapping[str, Any
     """The plan of a host, from the results of the comparisons that apply to it."""
     etcd, node = results.get(ETCD, {}), results.get(NODE, {}).get("actions") or {}
     reasons = results.get(REBOOT, {}).get("reasons") or ()
+    renumbers = one_line((observation.get("pod_network") or {}).get("stale", "")) if NODE in results else ""
     return HostPlan(
         etcd=etcd.get("action", UNCHANGED),
         snapshot_timer=bool(etcd.get("differing_files")),
         options=results.get(OPTIONS, {}).get("actions") or {},
         control_plane=results.get(CONTROL_PLANE, {}).get("actions") or {},
-        node=node,
+        # Also if both are stopped: only the play that restarts nodes ends pods.
+        node={**node, "flanneld": RESTART, "kubelet": RESTART} if renumbers else node,
+        renumbers=renumbers,
         replaces_runtime=bool(_component_table.former_runtime(kinds, node)),
         cordoned="node" in kinds and _is_cordoned(observation.get("node") or {}),
         reboot="; ".join(reasons),

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: reads and prunes the records beside the inventory, of replaced members and expelled hosts."""
+"""Private to quorate.kubernetes: reads and prunes the records beside the inventory, of replaced members, expelled hosts and found addresses."""
 
 from __future__ import annotations
 
@@ -10,9 +10,10 @@ import time
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion, _record, _replacement
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _expulsion, _record, _replacement
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
 # Time of a replacement that will be made in this run.
@@ -54,9 +55,9 @@ def with_expulsions(inventory: Inventory, *, folder: str, further: Iterable[str]
     unexpired = _expulsion.unexpired(recorded, now=now)
     known = {one.host for one in unexpired}
     new = [
-        _expulsion.expelled(name, now=now, days=inventory.of(name, "pki_certificate_days", 0))
-        for name in dict.fromkeys(name.strip() for name in further)
-        if name not in known
+        _expulsion.expelled(node, now=now, days=inventory.of(host, "pki_certificate_days", 0))
+        for node, host in {node_name(name.strip()): name.strip() for name in further}.items()
+        if node not in known
     ]
     return dataclasses.replace(inventory, expulsions=(*unexpired, *new)), []
 
@@ -78,6 +79,23 @@ def add_expulsions(new: Iterable[_expulsion.Expulsion], *, folder: str) -> None:
     """Append lines to the record of expelled hosts. The comments of the user stay."""
     lines = [*_text(folder, _expulsion.FILE).splitlines(), *map(str, new)]
     _local.write_private(str(Path(folder, _expulsion.FILE)), "".join(f"{line}\n" for line in lines).encode())
+
+
+def with_addresses(inventory: Inventory, *, folder: str, further: Mapping[str, str]) -> tuple[Inventory, list[Problem]]:
+    """Add the recorded addresses to the inventory, and those that this run has found."""
+    try:
+        recorded = _addresses.parse(_text(folder, _addresses.FILE))
+    except (_local.LocalError, _record.RecordError) as error:
+        return inventory, [Problem(place="all hosts", what=str(error), remedy=f"Correct the file, or delete it and run site: {folder}")]
+    return dataclasses.replace(inventory, found_addresses={**recorded, **further}), []
+
+
+def record_addresses(inventory: Inventory, *, folder: str) -> None:
+    """Write the found addresses, without those of hosts that have left the inventory or got a node_address."""
+    hosts = {*inventory.hosts, *inventory.leaving}
+    left = {host: one for host, one in inventory.found_addresses.items() if host in hosts and not inventory.of(host, "node_address", "")}
+    if left != _addresses.parse(_text(folder, _addresses.FILE)):
+        _local.write_private(str(Path(folder, _addresses.FILE)), _addresses.render(left).encode())
 
 
 def _text(folder: str, name: str) -> str:

@@ -98,17 +98,31 @@ _COMPONENT = fields(
         "replaced": TEXT,
         "reloaded": TEXT,
     },
-    {"named_keys": items(TEXT)},
+    {"named_keys": items(TEXT), "altered": items(TEXT), "drift": items(TEXT)},
 )
 _CERTIFICATE = fields({"pem": nullable(TEXT), "key": TEXT, "key_matches": BOOLEAN, "public_key": TEXT, "authority": TEXT})
 _TAINT = by_name(nullable(TEXT))
 _NODE = fields(
     {
         "metadata": fields({"name": TEXT, "labels": nullable(by_name(TEXT)), "annotations": nullable(by_name(TEXT))}),
-        "spec": fields({"taints": nullable(items(_TAINT)), "unschedulable": nullable(BOOLEAN)}),
+        "spec": fields({"taints": nullable(items(_TAINT)), "unschedulable": nullable(BOOLEAN)}, {"podCIDR": nullable(TEXT)}),
         "status": fields(
             {"conditions": nullable(items(by_name(nullable(TEXT)))), "nodeInfo": nullable(by_name(lambda _path, _value: iter(())))}
         ),
+    }
+)
+_SYSTEM = fields(
+    {
+        "addresses": by_name(TEXT),
+        "login_address": TEXT,
+        "listeners": items(fields({"protocol": TEXT, "address": TEXT, "port": NUMBER})),
+        "resolver": fields({"path": TEXT, "loopback": TEXT}),
+        "cni": nullable(fields({"path": TEXT, "types": items(TEXT)})),
+        "unloadable_modules": by_name(TEXT),
+        "firewall": TEXT,
+        "lacks_apparmor_parser": BOOLEAN,
+        "glibc": TEXT,
+        "folders": by_name(fields({"real": TEXT, "options": items(TEXT), "broken": TEXT, "closed": TEXT, "unmounted": TEXT})),
     }
 )
 
@@ -129,7 +143,7 @@ SECTIONS: Mapping[str, Shape] = {
                 "cluster": nullable(TEXT),
                 "sd_card": BOOLEAN,
             },
-            {"snapshot": nullable(TEXT)},
+            {"snapshot": nullable(TEXT), "elsewhere": items(TEXT)},
         )
     ),
     "files": by_name(nullable(_FILE)),
@@ -143,14 +157,17 @@ SECTIONS: Mapping[str, Shape] = {
             "memory_cgroup": BOOLEAN,
         }
     ),
+    "missing_artifacts": items(TEXT),
     "node": nullable(_NODE),
     "objects": nullable(by_name(nullable(TEXT))),
     "compressions": items(TEXT),
     "platform": fields({"architecture": TEXT, "kernel": TEXT, "python": TEXT, "hostname": TEXT, "system": TEXT}),
+    "pod_network": nullable(fields({"subnet": TEXT, "stale": TEXT, "silent": items(TEXT)})),
     "probes": by_name(TEXT),
     "reboot": nullable(fields({"reasons": items(TEXT), "planned": BOOLEAN, "rebooted": BOOLEAN, "boot": TEXT})),
     "restarts": by_name(fields({"at": NUMBER, "seconds": NUMBER})),
     "space": by_name(NUMBER),
+    "system": _SYSTEM,
     "unmanaged_services": items(TEXT),
 }
 WHOLE = {name: shape for name, shape in SECTIONS.items() if name != "restarts"}

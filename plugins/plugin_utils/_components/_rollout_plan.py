@@ -50,6 +50,7 @@ class RolloutStep:
         reason: why the host reboots; empty for all other steps.
         drained: whether the node is drained before.
         replaces_runtime: whether another container runtime replaces that of the node, which ends all its pods.
+        renumbers: why the pods of the node need new addresses, which ends them too; empty if they do not.
     """
 
     stage: str
@@ -59,6 +60,7 @@ class RolloutStep:
     reason: str = ""
     drained: bool = False
     replaces_runtime: bool = False
+    renumbers: str = ""
 
 
 def text(step: RolloutStep) -> str:
@@ -67,7 +69,7 @@ def text(step: RolloutStep) -> str:
     for component, action in step.actions.items():
         by_action.setdefault(action, []).append(component)
     words = " and ".join(f"{action} {', '.join(components)}" for action, components in by_action.items())
-    why = f" ({step.reason})" if step.reason else ""
+    why = f" ({step.reason})" if step.reason else f" ({step.renumbers}, so all its pods start again)" if step.renumbers else ""
     return f"{step.host}: {words}{why}; {DRAINED if step.drained else ''}{CONDITIONS[step.stage]}"
 
 
@@ -82,6 +84,7 @@ class HostPlan:
         reboot: why the host has to reboot; empty if it does not have to.
         drain: whether its settings ask to drain the node before a restart or reboot.
         replaces_runtime: whether the node removes a container runtime that it no longer uses.
+        renumbers: why the pods of the node need new addresses; empty if they do not.
         options: action for each optional component of a host that only runs etcd.
         snapshot_timer: whether the timer for snapshots of etcd changes.
         cordoned: whether a run has cordoned the node.
@@ -100,6 +103,7 @@ class HostPlan:
     cordoned: bool = False
     boot: str = ""
     rebooted: bool = False
+    renumbers: str = ""
 
     @property
     def interrupts_control_plane(self) -> bool:
@@ -186,8 +190,11 @@ def _node_steps(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[Rollout
 
 def _node_step(number: int, host: str, plan: HostPlan) -> RolloutStep:
     """A new container runtime ends all pods, so the node is always drained before."""
-    drained = plan.drain or plan.replaces_runtime
-    return RolloutStep(RESTART_NODES, number, host, plan.node, drained=drained, replaces_runtime=plan.replaces_runtime)
+    # No other node reaches pods with outdated addresses, so there is nothing to protect.
+    drained = (plan.drain or plan.replaces_runtime) and not plan.renumbers
+    return RolloutStep(
+        RESTART_NODES, number, host, plan.node, drained=drained, replaces_runtime=plan.replaces_runtime, renumbers=plan.renumbers
+    )
 
 
 def _reboot_steps(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[RolloutStep]:

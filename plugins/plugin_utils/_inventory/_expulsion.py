@@ -14,6 +14,7 @@ import re
 import time
 from collections.abc import Collection, Iterable, Iterator
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
 
@@ -27,7 +28,7 @@ SHORTEST_DAYS = 365
 
 @dataclasses.dataclass(frozen=True)
 class Expulsion:
-    """An expelled host, the time of its expulsion, and the time when its last certificate expires (UTC)."""
+    """The name of the Node of an expelled host, the time of its expulsion, and the time when its last certificate expires (UTC)."""
 
     host: str
     time: str
@@ -86,10 +87,11 @@ def missing(recorded: Iterable[Expulsion], denied: Iterable[Expulsion], *, now: 
 
 def problems(hosts: Collection[str], expulsions: Iterable[Expulsion]) -> Iterator[Problem]:
     """Report hosts of the inventory that API servers would refuse."""
+    by_node = {node_name(host): host for host in hosts}
     for one in expulsions:
-        if one.host in hosts:
+        if host := by_node.get(node_name(one.host)):
             yield Problem(
-                hosts=(one.host,),
+                hosts=(host,),
                 what=f"it was expelled on {one.time[:10]}, and the API servers refuse its name until its certificates have ended, by {one.end[:10]}",
                 remedy=f"Take it out of the inventory. Give a new machine another name. Once the authorities were replaced, remove the line from {FILE}",
             )

@@ -71,7 +71,8 @@ def problems(
         found += _missing_resources(observation, kinds=kinds, free_space=free_space)
     found += _firewall_and_selinux_problems(observation, firewall_configured=firewall_configured)
     found += [
-        f"Its {name}.service runs, and is not of this collection, which would replace it: stop and disable it, and rename its data directory."
+        f"Its {name}.service runs, and is not of this collection, which would replace it. If it is a part of another cluster, do not stop it, and "
+        "read docs/howto/other-installers.md. Otherwise stop and disable it, and rename its data directory."
         for name in observation["unmanaged_services"]
         if name in _component_table.on_host(kinds)
     ]
@@ -132,6 +133,11 @@ def _kernel_problems(kernel: Mapping[str, Any], *, features: Sequence[str], cgro
         yield from (
             f"Its kernel lacks {name} and cannot load modules: use a kernel that has it." for name in features if not known.get(name)
         )
+
+
+def needs_apparmor_parser(observation: Mapping[str, Any], *, kinds: Collection[str]) -> bool:
+    """Whether to install it. On a node that runs, its package would confine pods that work without it."""
+    return "node" in kinds and observation["system"]["lacks_apparmor_parser"] and "kubelet" not in observation["components"]
 
 
 def setting_changes(settings: Mapping[str, Any], *, recorded: str) -> list[str]:

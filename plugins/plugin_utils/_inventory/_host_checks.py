@@ -7,8 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import address, address_problem, host_name_problem
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import address, address_problem, host_name_problem, node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
 
@@ -16,22 +17,36 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     """Names and addresses that a node cannot have, or that two hosts have."""
     yield from _name_problems(inventory.hosts)
     yield from _address_problems(inventory)
+    if spares := tuple(host for host in inventory.etcd_spares if not inventory.address(host) and host not in _nodes(inventory)):
+        yield Problem(
+            hosts=spares,
+            what="a spare needs its address in the inventory, because no run contacts it before it replaces a member",
+            remedy="Set node_address, in the variables of the host, to the IPv4 address by which the other hosts reach it",
+        )
+
+
+def unknown_addresses(inventory: Inventory) -> Iterator[Problem]:
+    """Masters and members of etcd whose address only a run of site would find."""
+    if unknown := tuple(host for host in {*inventory.masters, *inventory.etcd} if not inventory.address(host)):
+        yield Problem(hosts=unknown, what="the address is not known, and this playbook does not look for it", remedy=_addresses.HOW_TO_FIND)
+
+
+def _nodes(inventory: Inventory) -> set[str]:
+    return {*inventory.masters, *inventory.workers}
 
 
 def _name_problems(hosts: Iterable[str]) -> Iterator[Problem]:
     same: dict[str, list[str]] = {}
     for host in hosts:
-        same.setdefault(host.lower(), []).append(host)
-        reason = host_name_problem(host)
-        if reason:
-            yield Problem(
-                hosts=(host,), what=f"the name {show(host)} {reason}", remedy="Rename it in the inventory; ansible_host keeps its address"
-            )
-    for names in same.values():
+        if reason := host_name_problem(host):
+            yield Problem(hosts=(host,), what=f"the name {reason}", remedy="Rename it in the inventory; ansible_host keeps its address")
+        else:
+            same.setdefault(node_name(host), []).append(host)
+    for name, names in same.items():
         if len(names) > 1:
             yield Problem(
                 hosts=tuple(names),
-                what=f"{' and '.join(show(name) for name in names)} differ only in upper and lower case, so they are one node",
+                what=f"{show_hosts(names)} would be the same node {name}",
                 remedy="Remove one of them from the inventory, or rename it",
             )
 
@@ -41,18 +56,12 @@ def _address_problems(inventory: Inventory) -> Iterator[Problem]:
     for host in inventory.hosts:
         text = inventory.address(host)
         same.setdefault(text, []).append(host)
-        reason = address_problem(text)
-        if not reason:
-            continue
-        if inventory.of(host, "node_address", ""):
-            what = f"node_address {show(text)} {reason}"
-        else:
-            what = f"node_address is not set, and {'ansible_host' if inventory.connections.get(host) else 'the name'} {show(text)} {reason}"
-        yield Problem(
-            hosts=(host,),
-            what=what,
-            remedy="Set node_address, in the variables of the host, to the IPv4 address by which the other hosts reach it",
-        )
+        if text and (reason := address_problem(text)):
+            yield Problem(
+                hosts=(host,),
+                what=f"node_address {show(text)} {reason}",
+                remedy="Set it to the IPv4 address by which the other hosts reach this one. Or leave it out, and the run finds the address",
+            )
     for text, hosts in same.items():
         if len(hosts) > 1 and address(text):
             yield Problem(

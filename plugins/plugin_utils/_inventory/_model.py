@@ -11,6 +11,7 @@ import json
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import address_problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion, _replacement
 
 GROUPS = ("masters", "workers", "etcd", "etcd_spares")
@@ -30,6 +31,7 @@ class Inventory:
         host_defaults: defaults of the other variables.
         replacements: members of etcd that were replaced by spares.
         expulsions: expelled hosts, which API servers refuse.
+        found_addresses: addresses that runs have found on hosts, because the inventory does not have them.
     """
 
     groups: Mapping[str, Sequence[str]]
@@ -39,6 +41,7 @@ class Inventory:
     replacements: Sequence[_replacement.Replacement] = ()
     expulsions: Sequence[_expulsion.Expulsion] = ()
     host_defaults: Mapping[str, Any] = dataclasses.field(default_factory=dict)
+    found_addresses: Mapping[str, str] = dataclasses.field(default_factory=dict)
 
     def group(self, name: str) -> list[str]:
         return sorted(set(self.groups.get(name, ())))
@@ -105,9 +108,14 @@ class Inventory:
         """Value of a variable for a host, or the default of its role."""
         return self.of(host, name, self.host_defaults.get(name))
 
+    def connection(self, host: str) -> str:
+        """Name or address at which the control node reaches a host."""
+        return self.connections.get(host) or host
+
     def address(self, host: str) -> str:
-        """Address at which other hosts reach this one: node_address, or else ansible_host."""
-        return str(self.of(host, "node_address", "") or self.connections.get(host) or host)
+        """Address at which other hosts reach this one: node_address, the one that a run has found, or ansible_host. Empty if it is not known yet."""
+        connection = "" if address_problem(self.connection(host)) else self.connection(host)
+        return str(self.of(host, "node_address", "") or self.found_addresses.get(host) or connection)
 
     def values(self, name: str, hosts: Optional[Iterable[str]] = None) -> dict[str, list[str]]:
         """All values of a variable, as JSON, each with its hosts. Without C(hosts) it looks at all hosts."""

@@ -14,16 +14,24 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
     address,
+    address_problem,
     closest,
     endpoint,
     is_domain,
     is_label,
     is_port,
     network,
+    node_name,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _flags as _etcd_flags
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion, _group_checks, _host_checks, _label_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _expulsion,
+    _group_checks,
+    _host_checks,
+    _label_checks,
+    _ports,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
 CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane:NoSchedule"
@@ -61,11 +69,39 @@ class Requirements:
 
 
 @dataclasses.dataclass(frozen=True)
+class Expectations:
+    """What the inventory expects of the operating system of a host, and what it settles by itself.
+
+    Attributes:
+        modules: kernel modules that the host has to load.
+        programs_directory: the variable cluster_binaries_directory.
+        moved_ports: default ports that the host does not use.
+        own_resolver: whether the inventory names the file with the name servers of pods.
+        own_programs: whether containerd may be another build than the official one.
+    """
+
+    modules: tuple[str, ...]
+    programs_directory: str
+    moved_ports: tuple[int, ...]
+    own_resolver: bool
+    own_programs: bool
+
+
+@dataclasses.dataclass(frozen=True)
 class Host:
-    """A host of the cluster. Every host has a `peer_url`, because a spare or a former member needs it too."""
+    """A host of the cluster. Every host has a `peer_url`, because a spare or a former member needs it too.
+
+    Attributes:
+        name: its name in Kubernetes and in certificates. Its member of etcd has the name of the inventory.
+        address: its address for other hosts; empty until a run has found it.
+        address_is_set: whether that is its node_address.
+        outside: another address or a DNS name at which the control node reaches it; empty if there is none.
+    """
 
     name: str
     address: str
+    address_is_set: bool
+    outside: str
     peer_url: str
     kinds: tuple[str, ...]
     zone: str
@@ -73,6 +109,7 @@ class Host:
     labels: Mapping[str, str]
     taints: tuple[str, ...]
     requirements: Requirements
+    expects: Expectations
 
 
 @dataclasses.dataclass(frozen=True)
@@ -114,6 +151,7 @@ class Topology:
     etcd_spares: tuple[str, ...]
     etcd_replaced: Mapping[str, str]
     expelled: Mapping[str, str]
+    has_found_addresses: bool
     masters: tuple[str, ...]
     workers: tuple[str, ...]
     nodes: tuple[str, ...]
@@ -347,13 +385,16 @@ def topology(inventory: Inventory) -> Topology:
             "cluster_pod_network": inventory.setting("cluster_pod_network"),
             "cluster_service_network": str(services),
             "flannel_store": store,
+            **_prefixes(inventory, store=store),
         },
         hooks={name: path for name, path in inventory.setting("cluster_hooks").items() if path},
         networks={"pods": inventory.setting("cluster_pod_network"), "services": str(services)},
         services={"api": str(services[1]), "dns": str(services[DNS_INDEX])},
         api=_api(inventory, service=str(services[1])),
-        hosts={host: _host(inventory, host) for host in inventory.hosts},
-        leaving={host: dataclasses.replace(_host(inventory, host), kinds=kinds) for host, kinds in inventory.leaving.items()},
+        hosts={host: _host(inventory, host, programs=directory) for host in inventory.hosts},
+        leaving={
+            host: dataclasses.replace(_host(inventory, host, programs=directory), kinds=kinds) for host, kinds in inventory.leaving.items()
+        },
         in_use=tuple(host for host in inventory.hosts if host not in unused_spares),
         etcd=tuple(etcd),
         etcd_urls={host: f"https://{inventory.address(host)}:{ETCD_CLIENT_PORT}" for host in etcd},
@@ -361,10 +402,25 @@ def topology(inventory: Inventory) -> Topology:
         etcd_spares=tuple(inventory.etcd_spares),
         etcd_replaced=dict(inventory.etcd_replaced),
         expelled={one.host: str(one) for one in inventory.expulsions},
+        has_found_addresses=bool(inventory.found_addresses),
         masters=tuple(masters),
         workers=tuple(inventory.workers),
         nodes=tuple(_nodes(inventory)),
     )
+
+
+def _prefixes(inventory: Inventory, *, store: str) -> dict[str, str]:
+    """Where etcd has the objects and the subnets. With another prefix, the cluster would look empty."""
+    prefixes = {inventory.of(host, "masters_api_server_flags", {}).get("etcd-prefix") or "/registry" for host in inventory.masters}
+    of_flannel = {} if store == KUBERNETES else {"flannel_etcd_prefix": str(inventory.option(_nodes(inventory)[0], "flannel_etcd_prefix"))}
+    return {"etcd-prefix in masters_api_server_flags": ", ".join(sorted(map(str, prefixes))), **of_flannel}
+
+
+def _outside(inventory: Inventory, host: str) -> str:
+    """The public address or DNS name of a host. A name without a dot is taken as an alias that only SSH knows."""
+    connection = inventory.connection(host).lower()
+    usable = not address_problem(connection) or (is_domain(connection) and "." in connection)
+    return connection if usable and connection != inventory.address(host) else ""
 
 
 def _api(inventory: Inventory, *, service: str) -> Api:
@@ -372,14 +428,16 @@ def _api(inventory: Inventory, *, service: str) -> Api:
     balanced = inventory.setting("cluster_api_balanced")
     text = inventory.setting("cluster_api_endpoint")
     parsed = endpoint(text)
-    extra_names = [*inventory.setting("cluster_api_names"), *([parsed[0]] if parsed else [])]
+    outside = [name for host in inventory.masters if (name := _outside(inventory, host))]
+    extra_names = [*inventory.setting("cluster_api_names"), *([parsed[0]] if parsed else []), *outside]
     cluster = (
         "kubernetes",
         "kubernetes.default",
         "kubernetes.default.svc",
         f"kubernetes.default.svc.{inventory.setting('cluster_domain')}",
     )
-    public_endpoint = text or f"{inventory.address(inventory.masters[0])}:{port}"
+    first = inventory.masters[0]
+    public_endpoint = text or f"{_outside(inventory, first) or inventory.address(first)}:{port}"
     return Api(
         port=port,
         local=f"https://{LOOPBACK}:{inventory.setting('cluster_api_local_port')}" if balanced else f"https://{text}",
@@ -395,7 +453,7 @@ def _peer_url(inventory: Inventory, host: str) -> str:
     return f"https://{inventory.address(host)}:{ETCD_PEER_PORT}"
 
 
-def _host(inventory: Inventory, host: str) -> Host:
+def _host(inventory: Inventory, host: str, *, programs: str) -> Host:
     member, master, worker = host in inventory.etcd, host in inventory.masters, host in inventory.workers
     kinds = {
         "etcd": member,
@@ -411,8 +469,10 @@ def _host(inventory: Inventory, host: str) -> Host:
     if master and not worker and CONTROL_PLANE_TAINT not in taints:
         taints.append(CONTROL_PLANE_TAINT)
     return Host(
-        name=host,
+        name=node_name(host),
         address=inventory.address(host),
+        address_is_set=bool(inventory.of(host, "node_address", "")),
+        outside=_outside(inventory, host),
         peer_url=_peer_url(inventory, host),
         kinds=tuple(kind for kind, applies in kinds.items() if applies),
         zone=inventory.of(host, "node_zone", ""),
@@ -426,4 +486,17 @@ def _host(inventory: Inventory, host: str) -> Host:
             cgroup_v1=(inventory.option(host, "workers_kubelet_config") or {}).get("failCgroupV1") is False,
             firewall_configured=inventory.option(host, "node_firewall_networks") is not None,
         ),
+        expects=Expectations(
+            modules=tuple(inventory.option(host, "node_modules") or ()) if master or worker else (),
+            programs_directory=programs,
+            moved_ports=_moved_ports(inventory, host),
+            own_resolver="resolvConf" in inventory.of(host, "workers_kubelet_config", {}),
+            own_programs=inventory.of(host, "artifacts_source", "") == "directory"
+            or "containerd" in inventory.of(host, "artifacts_extra", {}),
+        ),
     )
+
+
+def _moved_ports(inventory: Inventory, host: str) -> tuple[int, ...]:
+    moved = {port for port, (variable, key) in _ports.MOVABLE.items() if key in inventory.of(host, variable, {})}
+    return tuple(sorted(moved if inventory.of(host, "flannel_backend", {}).get("Type", "vxlan") == "vxlan" else {*moved, 8472}))

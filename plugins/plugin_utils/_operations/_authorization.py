@@ -10,6 +10,7 @@ import re
 from collections.abc import Collection, Iterable
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion
 
 PATH = "/etc/kubernetes/kube-apiserver/authorization.yaml"
@@ -23,7 +24,7 @@ FORMER_USER = "system:kube-proxy"
 
 def users(host: str) -> dict[str, str]:
     """The users of one node, with their group."""
-    return {name.format(host): group for name, group in USERS.items()}
+    return {name.format(node_name(host)): group for name, group in USERS.items()}
 
 
 def authorization(hosts: Collection[str], *, unreachable: str) -> dict[str, Any]:

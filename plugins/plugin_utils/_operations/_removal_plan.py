@@ -13,6 +13,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
 
 
 @dataclasses.dataclass(frozen=True)
@@ -74,6 +75,8 @@ class Removal:
 
 def plan(request: Request, known: ClusterState, *, force: bool = False) -> Removal:
     """Plan the removal, and check it."""
+    hosts = {node_name(host): host for host in (*known.inventory, *request.names)}
+    known = dataclasses.replace(known, nodes=[{**node, "name": hosts.get(node["name"], node["name"])} for node in known.nodes])
     members = _members(request, known)
     nodes = {str(node["name"]): bool(node["ready"]) for node in known.nodes}
     deleted = tuple(name for name in request.hosts if name in nodes)
@@ -96,6 +99,10 @@ def _members(request: Request, known: ClusterState) -> tuple[str, ...]:
 
 
 def _problems(request: Request, known: ClusterState, *, members: Sequence[str], force: bool) -> Iterable[str]:
+    hosts = {node_name(host): host for host in known.inventory}
+    for name in request.names:
+        if name not in known.inventory and node_name(name) in hosts:
+            yield f"{name} is {hosts[node_name(name)]} in the inventory. Use that name."
     excluded = [name for name in request.names if name in known.inventory and name not in known.leaving and name not in members]
     not_etcd = [name for name in excluded if name in request.members]
     if not_etcd:

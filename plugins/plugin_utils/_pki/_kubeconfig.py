@@ -131,6 +131,16 @@ def renewal(
     return (dataclasses.replace(there, common_name=content.common_name), [f"its certificate {end}"]) if end else None
 
 
+def with_kept_server(wanted: Kubeconfig, text: Optional[bytes]) -> Kubeconfig:
+    """The wanted content, with the server of the file if that is one of the other servers. A firewall may block the outer address of a master."""
+    inner = [server for _name, server in wanted.others]
+    try:
+        server = read(text, ())[0].server
+    except UnusableError:
+        return wanted
+    return dataclasses.replace(wanted, server=server) if server in inner and wanted.server not in inner else wanted
+
+
 def other_cluster(wanted: Kubeconfig, text: Optional[bytes], authorities: Iterable[x509.Certificate]) -> str:
     """The server in a file that gives access to another cluster: it has another CA and none of the wanted servers. Otherwise empty."""
     try:

@@ -68,10 +68,15 @@ def survey(topology: Topology, observations: Mapping[str, Observation], *, conne
         etcd=list(dict.fromkeys([*with_quorum, *topology["etcd"]])),
         with_quorum=with_quorum,
         other_version=[name for name, one in observations.items() if runs_other_version(one, topology["versions"])],
-        prepare_system=[name for name, one in observations.items() if lacks_command(one) or runs_firewalld(one)],
+        prepare_system=[name for name, one in observations.items() if _needs_preparation(topology["hosts"][name], one)],
         with_options=[name for name in topology["etcd"] if name in observations and _has_options(topology, name, observations[name])],
         reboot_interrupted=[name for name, one in observations.items() if has_reboot_record(one)],
     )
+
+
+def _needs_preparation(host: Mapping[str, Any], observation: Observation) -> bool:
+    of_others = observation["system"]["firewall"] == "ufw" or _fitness.needs_apparmor_parser(observation, kinds=host["kinds"])
+    return lacks_command(observation) or runs_firewalld(observation) or of_others
 
 
 def _has_options(topology: Topology, name: str, observation: Observation) -> bool:

@@ -41,9 +41,10 @@ class Survey:
     etcd: Hosts = ()  # all members, first those that answer through the quorum
     with_quorum: Hosts = ()
     other_version: Hosts = ()  # run a component in another version than the inventory wants
-    prepare_system: Hosts = ()  # lack a command, or run firewalld
+    prepare_system: Hosts = ()  # lack a command, or run a firewall
     with_options: Hosts = ()  # only run etcd, and have or want optional components
     reboot_interrupted: Hosts = ()
+    found_addresses: Mapping[str, str] = dataclasses.field(default_factory=dict)  # those that the topology lacks
 
 
 @dataclasses.dataclass(frozen=True)
@@ -131,7 +132,7 @@ class Plan:
     """The plan of a run."""
 
     cluster: Cluster = Cluster()
-    survey: Survey = Survey()
+    survey: Survey = dataclasses.field(default_factory=Survey)
     programs: Programs = Programs()
     changes: Changes = dataclasses.field(default_factory=Changes)
     order: Order = dataclasses.field(default_factory=Order)

@@ -7,12 +7,14 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import re
 import shlex
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import TypeVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _maintenance_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
@@ -40,6 +42,9 @@ COMPONENT_CATEGORIES = {
 
 RUNNING = ("active", "reloading")
 UNIT_STATES = {"inactive": "is stopped", "failed": "has failed"}
+
+NEEDED_BY_PODS = re.compile(r"^net\.ipv4\.ip_forward |^net\.bridge\.bridge-nf-call-iptables |module br_netfilter ")
+MOST_PARTITIONS = 10
 
 DAY = 86400.0
 
@@ -73,9 +78,9 @@ def findings(facts: Facts) -> list[Finding]:
     """All problems of the cluster: what is broken first, then in the order of the categories."""
     if facts.hosts and not any(host.problem or host.units for host in facts.hosts.values()):
         return [Finding(BROKEN, INVENTORY, "the cluster is not built yet", _playbook(facts, "site"), tuple(facts.hosts))]
-    found = [*_unobserved(facts), *_stopped(facts), *_cut_off(facts)]
+    found = [*_unobserved(facts), *_stopped(facts), *_cut_off(facts), *_drift(facts)]
     # A problem is reported once, with its cause. So the next checks leave out the hosts that have been reported for their category.
-    for check, category in ((_etcd, ETCD), (_api, API), (_nodes, NODES)):
+    for check, category in ((_etcd, ETCD), (_api, API), (_nodes, NODES), (_network, NETWORK)):
         reported = {host for one in found if one.state == BROKEN and category in (one.category, *one.also) for host in one.hosts}
         found += check(facts, reported)
     for further_check in (_addons, _certificates_of_hosts, _authorities, _keys, _backups, _versions, _hosts, _inventory):
@@ -193,6 +198,40 @@ def _cut_off(facts: Facts) -> Iterator[Finding]:
         yield Finding(BROKEN, first, str(one), _playbook(facts, "rotate_ca"), hosts, also=(*others, CERTIFICATES))
 
 
+def _drift(facts: Facts) -> Iterator[Finding]:
+    """What something else has taken away from a host. The playbook site restores it."""
+    # kubelet has the same cause as flanneld.
+    lost = [(one, name) for name, host in facts.hosts.items() for one in host.drift if one[0] != "kubelet"]
+    for (component, what), names in _grouped(lost).items():
+        if component == "flanneld" or NEEDED_BY_PODS.search(what):
+            also = (NODES,) if facts.api.nodes and not facts.api.nodes.keys() >= set(names) else ()
+            yield Finding(BROKEN, NETWORK, f"pods on {show_hosts(names)} are cut off: {what}", _playbook(facts, "site"), names, also=also)
+        else:
+            yield Finding(WARNING, HOSTS, f"{what} on {show_hosts(names)}", _playbook(facts, "site"), names)
+    damaged = _grouped((host.damage, name) for name, host in facts.hosts.items() if host.damage)
+    for (first, *others), names in damaged.items():
+        what = f"{show_hosts(names)}: {first}" + (f", and {count(len(others), 'more difference')}" if others else "")
+        yield Finding(WARNING, HOSTS, what, _playbook(facts, "site", "--check", "--diff"), names)
+
+
+def _network(facts: Facts, reported: Collection[str]) -> Iterator[Finding]:
+    """Nodes that do not reach each other through the tunnel. The one with the most failed connections is named as the cause."""
+    owners = {host.subnet: name for name, host in facts.hosts.items() if host.subnet and name not in reported}
+    pairs = {frozenset((name, owners[subnet])) for name in owners.values() for subnet in facts.hosts[name].silent if subnet in owners}
+    others: dict[str, set[str]] = {}
+    for pair in pairs:
+        for name in pair:
+            others.setdefault(name, set()).update(pair - {name})
+    causes: set[str] = set()
+    for name in sorted(others, key=lambda name: (-len(others[name]), name))[:MOST_PARTITIONS]:
+        if unreached := others[name] - causes:
+            what = f"pods on {name} do not reach those on {show_hosts(unreached)}: a firewall may block UDP port 8472 between them"
+            yield Finding(BROKEN, NETWORK, what, _playbook(facts, "smoke_test"), (name,))
+        causes.add(name)
+    for what, names in _grouped((what, name) for name, host in facts.hosts.items() for what in host.obstacles).items():
+        yield Finding(WARNING, NETWORK, f"{show_hosts(names)}: {what}", _playbook(facts, "smoke_test"), names)
+
+
 # --- etcd, API, nodes --------------------------------------------------------------------------------------------------
 
 
@@ -249,10 +288,10 @@ def _nodes(facts: Facts, reported: Collection[str]) -> Iterator[Finding]:
     unready = ((node.reason, name) for name, node in nodes.items() if not node.ready and name not in reported)
     for reason, names in _grouped(unready).items():
         what, since = f"{show_hosts(names)} {_are(names)} not ready: {reason}", min(nodes[name].since for name in names)
-        yield Finding(BROKEN, NODES, what, f"kubectl describe node {min(names)}", names, since=since)
+        yield Finding(BROKEN, NODES, what, f"kubectl describe node {node_name(min(names))}", names, since=since)
     if cordoned := [name for name, node in nodes.items() if node.cordoned]:
         what = f"{show_hosts(cordoned)} {_are(cordoned)} cordoned"
-        yield Finding(WARNING, NODES, what, f"kubectl uncordon {min(cordoned)}", tuple(cordoned))
+        yield Finding(WARNING, NODES, what, f"kubectl uncordon {node_name(min(cordoned))}", tuple(cordoned))
     # Without any node, the list could not be read.
     built = [name for name in facts.topology["nodes"] if nodes and name in facts.hosts and facts.hosts[name].units]
     if missing := [name for name in built if name not in nodes and name not in reported]:

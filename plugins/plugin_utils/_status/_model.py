@@ -13,10 +13,11 @@ import dataclasses
 import datetime
 import math
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _problem
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _system_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair, _x509
 
@@ -58,6 +59,11 @@ class Host:
         clock_skew: seconds that its clock is ahead.
         free: free bytes of its fullest disk.
         snapshot: time of the newest snapshot that its timer has saved, in seconds since the epoch; 0 if there is none.
+        drift: what a running component has lost, each with the component.
+        damage: what the collection has installed and is missing or altered, a phrase each.
+        subnet: the subnet of its pods; empty if it has none.
+        silent: subnets of other nodes that do not answer it.
+        obstacles: what other software has set up against its pods, a sentence each.
     """
 
     login: str
@@ -71,6 +77,11 @@ class Host:
     clock_skew: float = 0.0
     free: float = math.inf
     snapshot: float = 0.0
+    drift: tuple[tuple[str, str], ...] = ()
+    damage: tuple[str, ...] = ()
+    subnet: str = ""
+    silent: tuple[str, ...] = ()
+    obstacles: tuple[str, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -143,7 +154,7 @@ class Api:
     Attributes:
         problem: why no API server could be queried; empty if they were. All other attributes are empty then.
         servers: the API servers by host.
-        nodes: the nodes by name.
+        nodes: the nodes, by their name in the inventory if they have one.
         addons: the workloads of the namespace kube-system.
         unread: what could not be read, and why.
     """
@@ -254,13 +265,14 @@ def observation_of(result: Any) -> Mapping[str, Any]:
     return _mapping(_mapping(_mapping(result).get("ansible_facts")).get("host_observation"))
 
 
-def host(result: Any, *, login: str) -> Host:
-    """Convert the registered result of host_facts, whose observation HostAction has validated."""
+def host(result: Any, *, login: str, wanted: Mapping[str, Any]) -> Host:
+    """Convert the registered result of host_facts, whose observation HostAction has validated. C(wanted) is the host in the topology."""
     result = _mapping(result)
     observation = observation_of(result)
     if not observation:
         return Host(login, problem=text(result.get("msg")) or "it returned nothing", unreachable=bool(result.get("unreachable")))
     etcd, files = observation.get("etcd") or {}, observation["files"]
+    network = observation["pod_network"] or {}
     return Host(
         login,
         units={name_of(name): text(one["unit"]["active"]) for name, one in observation["components"].items() if _should_run(one["unit"])},
@@ -271,7 +283,20 @@ def host(result: Any, *, login: str) -> Host:
         clock_skew=observation.get("clock_skew", 0.0),
         free=min([*observation["space"].values(), *([etcd["free"]] if etcd else [])], default=math.inf),
         snapshot=newest_snapshot([etcd.get("snapshot")]),
+        drift=tuple((name_of(name), text(lost)) for name, one in observation["components"].items() for lost in one.get("drift", ())),
+        damage=tuple(map(text, _damage(observation))),
+        subnet=text(network.get("subnet")),
+        silent=tuple(map(text, network.get("silent", ()))),
+        obstacles=tuple(_system_checks.obstacles(wanted, observation)) if network else (),
     )
+
+
+def _damage(observation: Mapping[str, Any]) -> Iterator[str]:
+    for name, one in observation["components"].items():
+        yield from (f"{path} {'was changed' if observation['files'].get(path) else 'is missing'}" for path in one.get("altered", ()))
+        if one["unit"]["active"] == "active" and not one["unit"]["static"] and not one["unit"]["enabled"]:
+            yield f"{name} is disabled, so it would not start at the next boot"
+    yield from (f"{path} is missing" for path in observation["missing_artifacts"])
 
 
 def _should_run(unit: Mapping[str, Any]) -> bool:
@@ -284,14 +309,14 @@ def _certificate(path: str, pem: Any) -> Certificate:
     return Certificate(found["component"] if found else text(path), content.not_after if content else 0.0)
 
 
-def api(result: Any) -> Api:
-    """Convert the registered result of cluster_info."""
+def api(result: Any, *, hosts: Mapping[str, str]) -> Api:
+    """Convert the registered result of cluster_info. C(hosts) has the name in the inventory of each Node."""
     result = _mapping(result)
     if not isinstance(result.get("servers"), Mapping):
         return Api(problem=text(result.get("msg")) or "no master is reachable")
     return Api(
         servers={name_of(name): _server(_mapping(one)) for name, one in result["servers"].items()},
-        nodes={name_of(one.get("name")): _node(one) for one in _entries(result.get("nodes"))},
+        nodes={hosts.get(name, name): _node(one) for one in _entries(result.get("nodes")) if (name := name_of(one.get("name")))},
         addons=tuple(_addon(one) for one in _entries(result.get("addons"))),
         unread=tuple(map(text, result["unread"])) if isinstance(result.get("unread"), list) else (),
     )

@@ -5,6 +5,9 @@
     installs: "{{ __cluster_installs | default(false) }}"
     # The playbook remove sets it for compromised hosts.
     expelled: "{{ __cluster_expelled | default([]) }}"
+    # The stage observe finds the addresses that the inventory lacks. Playbooks without it need them now.
+    addresses: "{{ __cluster_addresses | default({}) }}"
+    needs_addresses: "{{ __cluster_needs is defined and __cluster_observes is not defined }}"
     # The playbook heal sets these. It takes the lock later, and then computes the topology again.
     lock: "{{ __cluster_lock | default(true) }}"
     replaced: "{{ __cluster_replaced | default({}) }}"

@@ -7,6 +7,7 @@
     connected: "{{ __cluster_connected | default(omit) }}"
     drain: "{{ __plan_drains | default(omit) }}"
     healing: "{{ __cluster_healing | default(omit) }}"
+    identify: "{{ __cluster_identify | default(omit) }}"
   # One plan for all hosts.
   run_once: true
   register: __cluster_decided

@@ -3,11 +3,12 @@
   quorate.kubernetes.host_facts:
     commands: "{{ (['conntrack', 'haproxy', 'ipset', 'iptables', 'mount', 'nft', 'openssl'] + (node_packages | default({}) | list)) | unique }}"
     features: "{{ cluster_topology.hosts[inventory_hostname].requirements.features }}"
+    modules: "{{ cluster_topology.hosts[inventory_hostname].expects.modules }}"
+    programs_directory: "{{ cluster_topology.binaries.kubernetes | dirname | dirname }}"
     services: "{{ cluster_topology.components + ['firewalld'] }}"
     probes:
       # A member without a write-ahead log has no data, even if etcd has created other files there.
       - "{{ (etcd_log_directory | default('', true) or etcd_data_directory | default('/var/lib/etcd') ~ '/member') ~ '/wal' }}"
-      - /run/systemd/resolve/resolv.conf
       - /etc/NetworkManager
       - /etc/redhat-release
     contents:
@@ -16,6 +17,7 @@
       - /etc/kubernetes/kube-apiserver/authorization.yaml
       - /etc/kubernetes/flanneld/net-conf.json
       - /etc/firewalld/zones/trusted.xml
+      - /etc/ufw/user.rules
       - /sys/fs/selinux/enforce
     node:
       name: "{{ cluster_topology.hosts[inventory_hostname].name }}"

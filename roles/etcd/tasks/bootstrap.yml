@@ -10,11 +10,11 @@
 - name: Wait until the members have a quorum
   quorate.kubernetes.etcd_quorum:
     action: confirm
-    name: "{{ __etcd_self.name }}"
+    name: "{{ inventory_hostname }}"
     unit: etcd.service
     endpoints: "{{ __etcd_other_endpoints }}"
     wait: "{{ etcd_ready_timeout }}"
-    assume_healthy: ["{{ __etcd_self.name }}"]
+    assume_healthy: ["{{ inventory_hostname }}"]
 
 # Write this only once the cluster has a quorum. Until then the bootstrap can be resumed.
 - name: Record that the cluster is bootstrapped

@@ -2,7 +2,7 @@
 - name: Check that the other members keep their quorum
   quorate.kubernetes.etcd_quorum:
     action: restart
-    name: "{{ __etcd_self.name }}"
+    name: "{{ inventory_hostname }}"
     unit: etcd.service
     endpoints: "{{ __etcd_other_endpoints }}"
     downtime: "{{ __etcd_downtime }}"

@@ -2,8 +2,8 @@
 - name: Wait until all members agree
   quorate.kubernetes.etcd_quorum:
     action: confirm
-    name: "{{ __etcd_self.name }}"
+    name: "{{ inventory_hostname }}"
     endpoints: "{{ __etcd_other_endpoints }}"
     wait: "{{ etcd_ready_timeout }}"
-    assume_healthy: ["{{ __etcd_self.name }}"]
+    assume_healthy: ["{{ inventory_hostname }}"]
     ignore_alarms: [NOSPACE]

@@ -1,7 +1,7 @@
 ---
 - name: Add this host as a learner
   quorate.kubernetes.etcd_member:
-    name: "{{ __etcd_self.name }}"
+    name: "{{ inventory_hostname }}"
     peer_urls:
       - "{{ __etcd_self.peer_url }}"
     endpoints: "{{ __etcd_other_endpoints }}"
@@ -11,7 +11,7 @@
     # A dead member that an interrupted replacement has not removed yet.
     replaces: "{{ cluster_topology.etcd_replaced | reject('in', cluster_topology.etcd) | list }}"
     # The playbook heal sets __etcd_heals. A missing record must not keep it from replacing a dead member.
-    spares: "{{ [] if __etcd_heals | default(false) else cluster_topology.etcd_spares | map('extract', cluster_topology.hosts, 'name') | list }}"
+    spares: "{{ [] if __etcd_heals | default(false) else cluster_topology.etcd_spares }}"
     assume_healthy: "{{ __etcd_previewed }}"
     state: learner
   register: etcd_joining
@@ -26,10 +26,10 @@
 
 - name: Promote the learner once it has caught up
   quorate.kubernetes.etcd_member:
-    name: "{{ __etcd_self.name }}"
+    name: "{{ inventory_hostname }}"
     endpoints: "{{ __etcd_other_endpoints }}"
     members: "{{ cluster_topology.etcd }}"
-    assume_healthy: ["{{ __etcd_self.name }}"]
+    assume_healthy: ["{{ inventory_hostname }}"]
 
 - name: Wait until the member is ready
   quorate.kubernetes.components:

@@ -5,7 +5,7 @@
 # If the address has changed, the member list needs the new one before the member restarts.
 - name: Update the address of the member
   quorate.kubernetes.etcd_member:
-    name: "{{ __etcd_self.name }}"
+    name: "{{ inventory_hostname }}"
     peer_urls:
       - "{{ __etcd_self.peer_url }}"
     endpoints: "{{ __etcd_other_endpoints }}"

@@ -2,7 +2,7 @@
 - name: Restore the data from the snapshot
   quorate.kubernetes.etcd_snapshot:
     path: "{{ etcd_restore_path }}"
-    name: "{{ __etcd_self.name }}"
+    name: "{{ inventory_hostname }}"
     peer_urls:
       - "{{ __etcd_self.peer_url }}"
     initial_cluster: "{{ cluster_topology.etcd_initial_cluster }}"
@@ -22,7 +22,7 @@
 - name: Wait until the members have a quorum
   quorate.kubernetes.etcd_quorum:
     action: confirm
-    name: "{{ __etcd_self.name }}"
+    name: "{{ inventory_hostname }}"
     unit: etcd.service
     endpoints: "{{ __etcd_other_endpoints }}"
     wait: "{{ etcd_ready_timeout }}"

@@ -7,7 +7,8 @@ flannel_configuration: >-
 
 # Users of etcd and their roles. Each node has its own user, so that the user of a compromised host can be deleted.
 __flannel_etcd_users: "{{ {'root': ['root'], 'kube-apiserver': ['root']} | combine(__flannel_node_users) }}"
-__flannel_node_users: "{{ dict(cluster_topology.nodes | map('regex_replace', '^', 'flannel-') | product([['flannel']])) }}"
+__flannel_node_users: "{{ dict(__flannel_node_names | map('regex_replace', '^', 'flannel-') | product([['flannel']])) }}"
+__flannel_node_names: "{{ cluster_topology.nodes | map('extract', cluster_topology.hosts, 'name') }}"
 
 __flannel_cni_config:
   name: cbr0

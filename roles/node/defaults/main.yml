@@ -8,7 +8,7 @@ node_packages:
   nft: nftables
   openssl: openssl
 
-# Networks of the hosts, such as [192.0.2.0/24]. If a host runs firewalld, it accepts all connections from these networks and from pods.
+# Networks of the hosts, such as [192.0.2.0/24]. If a host runs firewalld or ufw, it accepts all connections from these networks and from pods.
 # With [], your own rules have to allow these connections.
 node_firewall_networks: null
 
@@ -53,7 +53,7 @@ node_clock_skew: 5
 # Free space that a new host needs in /var/lib and /opt, in bytes.
 node_free_space: 4294967296
 
-# Address at which the other hosts reach this one. By default ansible_host, if that is an address.
+# Address at which the other hosts reach this one. By default ansible_host, if an interface has that address. Otherwise the first run finds it.
 node_address: "{{ ansible_host | default('') }}"
 
 # Values of the labels topology.kubernetes.io/zone and topology.kubernetes.io/region.

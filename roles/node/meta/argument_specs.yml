@@ -29,8 +29,8 @@ argument_specs:
           openssl: openssl
       node_firewall_networks:
         description:
-          - Networks of the hosts, such as C([192.0.2.0/24]). If a host runs firewalld, it accepts all connections from these networks and from pods.
-          - If a host runs firewalld, you have to set this variable. With C([]), your own rules have to allow these connections.
+          - Networks of the hosts, such as C([192.0.2.0/24]). If a host runs firewalld or ufw, it accepts all connections from these networks and from pods.
+          - If a new host runs a firewall, you have to set this variable. With C([]), your own rules have to allow these connections.
         type: list
         elements: str
       node_modules:
@@ -109,7 +109,7 @@ argument_specs:
       node_address:
         description:
           - Address at which the other hosts reach this one.
-          - By default C(ansible_host), if that is an address.
+          - By default C(ansible_host), if an interface of the host has that address. Otherwise the first run finds the address, and records it.
         type: str
       node_zone:
         description:

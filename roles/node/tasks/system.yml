@@ -10,15 +10,14 @@
   when: __node_lacks.packages | length > 0 and not ansible_check_mode
 
 - name: Accept connections from hosts and pods
-  # Ansible has no module for firewalld. This command keeps all other rules, and fails if another zone has the network.
+  # Ansible has no module for firewalls. These commands keep all other rules.
   quorate.kubernetes.builtin:
     module: command
     arguments:
-      argv: "{{ ['firewall-cmd', '--zone=trusted', '--add-source=' ~ item.1] + item.0 }}"
-  # First until the next boot, then for good. So the next run repeats both if this one is killed between them.
-  loop: "{{ [[], ['--permanent']] | product(__node_lacks.networks) }}"
+      argv: "{{ item }}"
+  loop: "{{ __node_lacks.commands }}"
   loop_control:
-    label: "{{ item.1 }}"
+    label: "{{ item | join(' ') }}"
   # In check mode, the last task lists them.
   when: not ansible_check_mode
   changed_when: true # it runs only if a network is missing

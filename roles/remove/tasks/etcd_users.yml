@@ -3,7 +3,7 @@
   quorate.kubernetes.etcd_access:
     endpoints: "{{ cluster_topology.etcd_urls.values() | list }}"
     users:
-      - {name: "flannel-{{ item }}", state: absent}
+      - {name: "flannel-{{ item | quorate.kubernetes.node_name }}", state: absent}
       # Earlier versions had one user for all nodes.
       - {name: flannel, state: absent}
   loop: "{{ __remove_hosts if cluster_topology.flannel_store == 'etcd' else [] }}"

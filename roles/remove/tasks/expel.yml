@@ -4,7 +4,7 @@
     server: "https://127.0.0.1:{{ cluster_topology.api.port }}"
     pki_directory: "{{ remove_pki_directory }}"
     pki_passphrase: "{{ remove_pki_passphrase }}"
-    names: "{{ __remove_hosts }}"
+    names: "{{ __remove_hosts | map('quorate.kubernetes.node_name') | list }}"
     servers: "{{ cluster_topology.api.servers | dict2items | rejectattr('key', 'in', __remove_uninformed) | items2dict }}"
   register: remove_expelled
 

@@ -2,7 +2,7 @@
 - name: Record the hosts beside the inventory
   ansible.builtin.lineinfile:
     path: "{{ inventory_dir }}/expelled_hosts.txt"
-    line: "{{ cluster_topology.expelled[item] }}"
+    line: "{{ cluster_topology.expelled[item | quorate.kubernetes.node_name] }}"
     create: true
     mode: "0600"
   loop: "{{ __remove_hosts }}"

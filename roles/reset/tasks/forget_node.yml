@@ -9,7 +9,7 @@
 
 - name: Delete the node
   quorate.kubernetes.node:
-    name: "{{ inventory_hostname }}"
+    name: "{{ inventory_hostname | quorate.kubernetes.node_name }}"
     server: "{{ __reset_servers[__reset_master] }}"
     pki_directory: "{{ reset_pki_directory }}"
     pki_passphrase: "{{ reset_pki_passphrase }}"

@@ -51,13 +51,11 @@
 
 - name: Check that no such member is reset
   ansible.builtin.assert:
-    that: __reset_own_member.members | map(attribute='name') | select('in', __reset_staying_names) | list | length == 0
+    that: __reset_own_member.members | map(attribute='name') | select('in', __reset_staying_etcd) | list | length == 0
     fail_msg: >-
       Nothing was changed. {{ inventory_hostname }} is a healthy member of etcd, but not in the inventory. If it has replaced a member, bring back the
       current etcd_replaced.txt beside the inventory. Otherwise put it into the group etcd. To reset it anyway, add -e reset_force=true
     quiet: true
-  vars:
-    __reset_staying_names: "{{ __reset_staying_etcd | map('extract', cluster_topology.hosts, 'name') | list }}"
   when: __reset_own_member.reachable | default(false)
 
 - name: Check the remaining API servers

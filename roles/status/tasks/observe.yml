@@ -3,6 +3,10 @@
 - name: Observe the host
   quorate.kubernetes.host_facts:
     reboot: true
+    probe_network: true
+    node:
+      name: "{{ cluster_topology.hosts[inventory_hostname].name }}"
+      server: "{{ cluster_topology.api.local if inventory_hostname in cluster_topology.nodes else '' }}"
     etcd_directory: "{{ (etcd_data_directory | default('/var/lib/etcd')) if inventory_hostname in cluster_topology.etcd else omit }}"
     etcd_log_directory: "{{ etcd_log_directory ~ '/wal' if etcd_log_directory | default('') else omit }}"
     etcd_snapshot_directory: "{{ etcd_snapshot_directory | default('/var/lib/quorate/snapshots') }}"

@@ -9,9 +9,9 @@
     server: "{{ cluster_topology.api.local }}"
     pki_directory: "{{ upgrade_pki_directory }}"
     pki_passphrase: "{{ upgrade_pki_passphrase }}"
-    name: "{{ inventory_hostname }}"
+    name: "{{ cluster_topology.hosts[inventory_hostname].name }}"
     state: uncordoned
-    wait_ready: ["{{ inventory_hostname }}"]
+    wait_ready: ["{{ cluster_topology.hosts[inventory_hostname].name }}"]
     wait_timeout: 30
   # The certificate of this task may change every node, so no worker gets it.
   delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(lookup('quorate.kubernetes.plan', 'survey.masters')) }}"

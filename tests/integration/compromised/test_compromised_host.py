@@ -15,6 +15,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply
+from tests import observations
 
 ROOT = Path(__file__).resolve().parents[3]
 HERE = Path(__file__).resolve().parent
@@ -27,6 +28,7 @@ PLAYBOOKS = sorted(path.stem for path in (ROOT / "playbooks").glob("*.yml") if p
 
 OBSERVATION: dict[str, Any] = {
     "artifacts": {},
+    **observations.ordinary("192.0.2.11", "192.0.2.21", "192.0.2.22"),
     "certificates": {},
     "clock": "NOW",
     "commands": {},
@@ -39,7 +41,7 @@ OBSERVATION: dict[str, Any] = {
     "objects": None,
     "compressions": ["zlib"],
     "platform": {"architecture": "amd64", "kernel": "6.1", "python": "3.11.2", "hostname": "m1", "system": "debian 12"},
-    "probes": {"/run/systemd/resolve/resolv.conf": "absent"},
+    "probes": {},
     "reboot": {"reasons": ["updated packages need it: libc6"], "planned": False, "rebooted": False, "boot": "1"},
     "space": {"/opt": 1e12, "/var/lib": 1e12, "/etc": 1e12},
     "unmanaged_services": [],

@@ -10,9 +10,12 @@ import sys
 from pathlib import Path
 from typing import Any
 
+from tests import observations
+
 ROOT = Path(__file__).resolve().parents[3]
 
 EMPTY_HOST: dict[str, Any] = {
+    **observations.ordinary(),
     **{name: {} for name in ("artifacts", "certificates", "components", "files")},
     "commands": {"haproxy": "/usr/sbin/haproxy", "nft": "/usr/sbin/nft"},
     "contents": dict.fromkeys(
@@ -22,9 +25,7 @@ EMPTY_HOST: dict[str, Any] = {
     "kernel": {"features": {}, "modules": True, "cgroup": 2, "swap": False, "memory": 10**10, "memory_cgroup": True},
     "node": None,
     "platform": {"architecture": "amd64", "kernel": "6.1", "python": "3.11.2", "hostname": "m1", "system": "debian 12"},
-    "probes": dict.fromkeys(
-        ["/var/lib/etcd/member/wal", "/run/systemd/resolve/resolv.conf", "/etc/NetworkManager", "/etc/redhat-release"], "absent"
-    ),
+    "probes": dict.fromkeys(["/var/lib/etcd/member/wal", "/etc/NetworkManager", "/etc/redhat-release"], "absent"),
     "run": "fixed",
 }
 

@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply
+from tests import observations
 from tests.cluster.hooks import hook_calls, write_hooks
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -114,6 +115,7 @@ def observation(name: str, **others: Any) -> dict[str, Any]:
     components = ("etcd", "kube-apiserver", "kubelet") if name in MASTERS else ("kubelet",)
     return {
         **{name: {} for name in ("artifacts", "certificates", "commands", "contents", "files", "probes", "space")},
+        **observations.ordinary(HOSTS[name]),
         "clock": "NOW",
         "compressions": ["zlib"],
         "node": None,

@@ -14,6 +14,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from tests import observations
 
 ROOT = Path(__file__).resolve().parents[3]
 MASTERS, WORKERS = ("m1", "m2", "m3"), ("w1", "w2")
@@ -45,11 +46,11 @@ REPLACED = ("cluster_info.py", "host_facts.py", "host_module.py")
 def observation(kinds: list[str], **states: str) -> dict[str, Any]:
     """The result of host_facts for a host on which all components run, except for those in `states`."""
     units = {
-        name: {"unit": {"active": states.get(name.replace("-", "_"), "active"), "static": False, "program": ""}}
+        name: {"unit": {"active": states.get(name.replace("-", "_"), "active"), "static": False, "enabled": True, "program": ""}}
         for name in _component_table.on_host(kinds)
     }
     observed = {"components": units, "certificates": {}, "files": {}, "probes": {}, "space": {"/opt": 9e9}, "etcd": None, "reboot": None}
-    return {"ansible_facts": {"host_observation": observed}}
+    return {"ansible_facts": {"host_observation": {**observed, **observations.ordinary()}}}
 
 
 def cluster(*unhealthy: str) -> dict[str, Any]:

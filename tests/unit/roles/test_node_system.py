@@ -10,6 +10,8 @@ from pathlib import Path
 
 import yaml
 
+from tests import observations
+
 ROOT = Path(__file__).resolve().parents[3]
 
 
@@ -19,6 +21,7 @@ def test_check_mode_lists_missing_packages(tmp_path: Path) -> None:
     play = {"hosts": "localhost", "connection": "local", "gather_facts": False, "tasks": [{"ansible.builtin.include_role": role}]}
     (tmp_path / "play.yml").write_text(yaml.safe_dump([play]), encoding="utf-8")
     observation = {
+        **observations.ordinary(),
         "probes": {"/etc/redhat-release": "absent"},
         "commands": {"one": None, "two": None},
         "unmanaged_services": ["firewalld"],

@@ -15,6 +15,8 @@ __container_runtime_containerd_config:
         bin_dirs:
           - "{{ cluster_topology.binaries.cni_plugins }}"
           - "{{ cluster_topology.binaries.flannel_cni }}"
+          # Add-ons install their plugins here. It comes last, so that old plugins there do not replace those of the collection.
+          - /opt/cni/bin
         conf_dir: /etc/cni/net.d
       containerd:
         runtimes:

@@ -26,6 +26,7 @@ __container_runtime_crio_config:
       plugin_dirs:
         - "{{ cluster_topology.binaries.cni_plugins }}"
         - "{{ cluster_topology.binaries.flannel_cni }}"
+        - /opt/cni/bin
 
 __container_runtime_crio:
   - name: crio

@@ -9,7 +9,7 @@ __etcd_log: "{{ etcd_log_directory or etcd_data_directory ~ '/member' }}/wal"
 __etcd_other_endpoints: "{{ cluster_topology.etcd | reject('equalto', inventory_hostname) | map('extract', cluster_topology.etcd_urls) | list }}"
 
 # Other members that a real run has started, joined or restarted before it comes to this host. Check mode has not.
-__etcd_previewed: "{{ __etcd_earlier | select('in', cluster_topology.etcd) | map('extract', cluster_topology.hosts, 'name') | list }}"
+__etcd_previewed: "{{ __etcd_earlier | select('in', cluster_topology.etcd) | list }}"
 __etcd_earlier: "{{ lookup('quorate.kubernetes.plan', 'changes.start_etcd') + __etcd_joined + __etcd_before if ansible_check_mode else [] }}"
 __etcd_joined: "{{ [] if inventory_hostname in __etcd_joining else __etcd_joining }}"
 __etcd_joining: "{{ lookup('quorate.kubernetes.plan', 'order.join_etcd.hosts') }}"

@@ -1,6 +1,6 @@
 ---
 __etcd_flags:
-  name: "{{ __etcd_self.name }}"
+  name: "{{ inventory_hostname }}"
   data-dir: "{{ etcd_data_directory }}"
   wal-dir: "{{ __etcd_log if etcd_log_directory else None }}"
   listen-client-urls: "https://{{ __etcd_self.address }}:2379,https://127.0.0.1:2379"

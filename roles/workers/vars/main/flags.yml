@@ -23,9 +23,6 @@ __workers_kubelet_flags:
 __workers_kubelet_docker_config: "{{ {'featureGates': {'ExtendWebSocketsToKubelet': false}} if __workers_breaks_exec else {} }}"
 __workers_breaks_exec: "{{ container_runtime_name == 'docker' and cluster_topology.versions.kubernetes is version('1.36', '>=') }}"
 
-# With systemd-resolved, /etc/resolv.conf names a resolver on the loopback address, which pods cannot reach.
-__workers_resolved: /run/systemd/resolve/resolv.conf
-
 __workers_kubelet_config:
   apiVersion: kubelet.config.k8s.io/v1beta1
   kind: KubeletConfiguration
@@ -46,7 +43,8 @@ __workers_kubelet_config:
   makeIPTablesUtilChains: true
   podPidsLimit: 4096
   readOnlyPort: 0
-  resolvConf: "{{ __workers_resolved if ansible_facts.host_observation.probes[__workers_resolved] == 'filled' else '/etc/resolv.conf' }}"
+  # /etc/resolv.conf may name a resolver on the loopback address, which pods cannot reach.
+  resolvConf: "{{ ansible_facts.host_observation.system.resolver.path }}"
   seccompDefault: true
   tlsCertFile: /etc/kubernetes/kubelet/serving.crt
   tlsPrivateKeyFile: /etc/kubernetes/kubelet/serving.key

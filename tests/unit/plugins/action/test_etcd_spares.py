@@ -8,6 +8,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action.etcd_spares import pair
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._decision import Refused
+from tests import observations
 
 DATA = "/var/lib/etcd/member"
 REQUIREMENTS = {"clock_skew": 5, "free_space": 0, "features": []}
@@ -20,12 +21,16 @@ def topology(*, etcd: str = "e1 e2 e3", spares: str = "s1 s2", replaced: dict[st
         "etcd": etcd.split(),
         "etcd_spares": spares.split(),
         "etcd_replaced": replaced or {},
-        "hosts": {name: {"zone": "", "kinds": [], "requirements": REQUIREMENTS} for name in names},
+        "hosts": {
+            name: {"zone": "", "kinds": [], "address": "192.0.2.1", "expects": observations.EXPECTS, "requirements": REQUIREMENTS}
+            for name in names
+        },
     }
 
 
-def observed(*, run: str = "now", data: str = "absent", selinux: str = "0") -> dict[str, Any]:
+def observed(*, run: str = "now", data: str = "absent", selinux: str = "0", address: str = "192.0.2.1") -> dict[str, Any]:
     observation = {
+        **observations.ordinary(address),
         "run": run,
         "platform": {"architecture": "amd64", "python": "3.11.2"},
         "clock_skew": 0.0,
@@ -43,6 +48,7 @@ def observed(*, run: str = "now", data: str = "absent", selinux: str = "0") -> d
     ("known", "hosts", "pairs", "problem"),
     [
         pytest.param(topology(), {"s1": observed(), "s2": observed()}, {"e2": "s1"}, "", id="first spare by name"),
+        pytest.param(topology(), {"s1": observed(address="10.0.0.1"), "s2": observed()}, {"e2": "s2"}, "", id="spare behind NAT"),
         pytest.param(topology(), {"s1": {}, "s2": observed()}, {"e2": "s2"}, "", id="first spare unreachable"),
         pytest.param(topology(), {"s1": observed(data="filled"), "s2": observed()}, {"e2": "s2"}, "", id="first spare has data"),
         pytest.param(topology(), {"s1": observed(selinux="1"), "s2": observed()}, {"e2": "s2"}, "", id="first spare is not suitable"),

@@ -113,3 +113,12 @@ def test_kubeconfig_of_another_cluster_is_kept(node: ControlNode, tmp_path: Path
     [backup] = tmp_path.glob("anna.kubeconfig.backup-*.bak")
     assert "another cluster, at https://192.0.2.2:6443" in warning
     assert (backup.read_bytes(), backup.stat().st_mode & 0o777) == (first, 0o600)
+
+
+def test_existing_file_keeps_the_inner_address_of_its_master(node: ControlNode) -> None:
+    inner, outer = "https://10.0.0.1:6443", "https://203.0.113.1:6443"
+    node.run(server=inner, other_servers={"m1": inner})
+    assert not node.run(server=outer, other_servers={"m1": inner}, keep_server=True)["changed"]
+    node.path.unlink()
+    node.run(server=outer, other_servers={"m1": inner}, keep_server=True)
+    assert yaml.safe_load(node.path.read_bytes())["clusters"][0]["cluster"]["server"] == outer

@@ -9,14 +9,17 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import preflight
+from tests import observations
 
 REQUIREMENTS = {"clock_skew": 5, "free_space": 0, "features": [], "cgroup_v1": False, "firewall_configured": False}
+HOST = {"address": "192.0.2.1", "requirements": REQUIREMENTS, "expects": observations.EXPECTS}
 TOPOLOGY: dict[str, Any] = {
     "run": "7",
     "hosts": {
-        "m1": {"kinds": ["master", "node"], "requirements": REQUIREMENTS},
-        "w1": {"kinds": ["node", "worker"], "requirements": REQUIREMENTS},
+        "m1": {**HOST, "name": "m1", "kinds": ["master", "node"]},
+        "w1": {**HOST, "name": "w1", "kinds": ["node", "worker"]},
     },
+    "api": {"port": 6443, "balanced": False},
     "fixed_settings": {"cluster_domain": "cluster.local"},
     "masters": ["m1"],
     "versions": {"kubernetes": "1.37.1", "etcd": "3.7.3"},
@@ -24,7 +27,7 @@ TOPOLOGY: dict[str, Any] = {
 
 
 def host(name: str, *, version: str = "1.36.4", run: str = "7", **variables: Any) -> dict[str, Any]:
-    unit = {"program": f"/opt/quorate/kubernetes/{version}/kubelet", "active": "active"}
+    unit = {"program": f"/opt/quorate/kubernetes/{version}/kubelet", "active": "active", "process": True}
     observation = {"run": run, "platform": {"hostname": f"{name}.example.com"}, "components": {"kubelet": {"unit": unit}}}
     return {"ansible_facts": {"host_observation": {**observation, **variables.pop("observed", {})}}, **variables}
 
@@ -48,6 +51,18 @@ def test_registered_result_may_come_from_any_host() -> None:
     assert findings(hosts, minor=True) == ["The API server of m2 is not ready: no answer"]
 
 
+def test_node_is_found_under_its_name_in_kubernetes() -> None:
+    topology = {**TOPOLOGY, "hosts": {"m1": {}, "Worker_1": {}}}
+    cluster = {"servers": {}, "nodes": [{"name": "worker-1", "version": "v1.36.4", "ready": False, "reason": "NetworkNotReady"}]}
+    hosts = {"m1": host("m1", upgrade_cluster=cluster), "Worker_1": host("w1")}
+    assert preflight.version_findings(topology, hosts, minor=True)[0][1].startswith("The node Worker_1 is not ready")
+
+
+def test_errors_of_many_hosts_fit_on_a_screen() -> None:
+    found = {preflight.Finding(f"It has 10.0.{number}.1", stops=True): [f"w{number}"] for number in range(200)}
+    assert preflight.lines(found, stops=True)[29:] == ["w29: It has 10.0.29.1", "... and 170 more."]
+
+
 def test_versions_of_other_hosts_are_ignored_without_an_upgrade() -> None:
     nodes = [{"name": "w1", "version": "v1.37.1", "ready": False, "reason": "NetworkNotReady"}]
     cluster = {"servers": {}, "nodes": [*nodes, {"name": "m1", "version": "v1.37.1", "ready": True}, {"name": "w9", "version": "v1.30.0"}]}
@@ -57,6 +72,9 @@ def test_versions_of_other_hosts_are_ignored_without_an_upgrade() -> None:
 
 OBSERVED: dict[str, Any] = {
     "platform": {"architecture": "amd64", "python": "3.11.2"},
+    **observations.ordinary("192.0.2.1"),
+    "certificates": {},
+    "etcd": None,
     "clock_skew": 0.0,
     "unmanaged_services": [],
     "kernel": {"cgroup": 2, "modules": True, "features": {}, "memory": 4 << 30, "memory_cgroup": True},
@@ -96,6 +114,8 @@ def run(
     ("topology", "network", "w1", "hosts", "problem"),
     [
         pytest.param({}, NETWORK, {"clock_skew": 9.0}, "w1", "Its clock is off by +9.0 s", id="unsuitable host"),
+        pytest.param({}, NETWORK, observations.built_as("w9", "192.0.2.1"), "w1", "It was built as w9", id="other name"),
+        pytest.param({}, NETWORK, observations.ordinary("192.0.2.7"), "w1", "It has 192.0.2.7 (eth0)", id="other address"),
         pytest.param(
             {"fixed_settings": {"cluster_domain": "b"}},
             NETWORK,

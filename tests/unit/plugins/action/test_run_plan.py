@@ -8,6 +8,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import run_check, run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_plan
+from tests import observations
 
 TOPOLOGY = {
     "run": "7",
@@ -28,7 +29,9 @@ class Run:
 
     def __init__(self, *, check_mode=False):
         self.check_mode = check_mode
-        facts = {"ansible_facts": {"host_observation": {"run": "7", "components": {}, "platform": {"hostname": "x"}}}}
+        facts = {
+            "ansible_facts": {"host_observation": {"run": "7", **observations.ordinary(), "components": {}, "platform": {"hostname": "x"}}}
+        }
         node = {**facts, "__artifacts_result": {"plan": []}, "workers_plan": UNCHANGED}
         self.hosts = {"localhost": {}, "m1": {**node, "etcd_plan": UNCHANGED, "masters_plan": UNCHANGED}, "w1": node}
 
@@ -98,3 +101,15 @@ def test_check_mode_expects_no_step():
 def test_run_without_a_plan_fails():
     assert "ended before it had a plan" in Run().call(run_check)["msg"]
     assert Run().call(run_check, required=False)["verified"] == []
+
+
+def test_node_with_a_stale_subnet_ends_its_pods_without_a_drain_also_if_it_is_stopped():
+    run = Run()
+    observation = run.hosts["w1"]["ansible_facts"]["host_observation"]
+    stale = {**observation, "pod_network": {"stale": "its Node was deleted"}}
+    run.hosts["w1"] = {**run.hosts["w1"], "ansible_facts": {"host_observation": stale}, "workers_drain": True}
+    run.hosts["w1"]["workers_plan"] = {"actions": {"kubelet": "start"}}
+    [step] = run.plan()["run_plan"]["order"]["steps"]
+    assert (step["host"], step["renumbers"], step["drained"]) == ("w1", "its Node was deleted", False)
+    run.hosts["w1"]["workers_plan"] = UNCHANGED
+    assert "w1: restart kubelet, restart flanneld" in run.call(run_check)["msg"]

@@ -17,7 +17,7 @@ TOPOLOGY: dict[str, Any] = {
     "name": "production",
     "api": {"balanced": True},
     "versions": {},
-    "hosts": {"m1": {"kinds": ["etcd", "master", "node"], "zone": "", "requirements": {"clock_skew": 5}}},
+    "hosts": {"m1": {"name": "m1", "kinds": ["etcd", "master", "node"], "zone": "", "requirements": {"clock_skew": 5}}},
     "in_use": ["m1"],
     "etcd": ["m1"],
     "etcd_replaced": {},

@@ -11,6 +11,7 @@ from ansible_collections.quorate.kubernetes.plugins.filter.healing_report import
 from ansible_collections.quorate.kubernetes.plugins.filter.host_preparation import host_preparation
 from ansible_collections.quorate.kubernetes.plugins.filter.image_archives import image_archives
 from ansible_collections.quorate.kubernetes.plugins.filter.tls_ports import tls_ports
+from tests import observations
 
 PODS, HOSTS = "10.244.0.0/16", "192.0.2.0/24"
 
@@ -29,6 +30,7 @@ def observation(*, red_hat: str = "absent", firewalld: bool = True, trusted: str
     return {
         "probes": {"/etc/redhat-release": red_hat},
         "commands": {**dict.fromkeys(["conntrack", "haproxy", "ipset", "mount", "openssl", "umount"]), "nft": "/usr/sbin/nft"},
+        **observations.ordinary(),
         "unmanaged_services": ["firewalld"] if firewalld else [],
         "contents": {"/etc/firewalld/zones/trusted.xml": trusted},
     }
@@ -47,7 +49,7 @@ def observation(*, red_hat: str = "absent", firewalld: bool = True, trusted: str
 def test_missing_packages(cluster: dict[str, Any], red_hat: str, missing: list[str]) -> None:
     packages = {"conntrack": "conntrack", "ipset": "ipset", "mount": "mount", "umount": "mount", "nft": "nftables"}
     lacks = host_preparation(cluster, host="h", observation=observation(red_hat=red_hat), packages=packages, networks=None)
-    assert lacks == {"packages": missing, "networks": [], "plan": [f"Packages to install: {', '.join(missing)}"]}
+    assert lacks == {"packages": missing, "networks": [], "commands": [], "plan": [f"Packages to install: {', '.join(missing)}"]}
 
 
 @pytest.mark.parametrize(
@@ -64,6 +66,21 @@ def test_missing_packages(cluster: dict[str, Any], red_hat: str, missing: list[s
 )
 def test_blocked_networks(networks: list[str] | None, observed: dict[str, Any], kind: str, blocked: list[str]) -> None:
     assert host_preparation(topology(kind), host="h", observation=observed, packages={}, networks=networks)["networks"] == blocked
+
+
+def test_ufw_gets_the_rules_that_it_lacks() -> None:
+    rules = (
+        f"-A ufw-user-input -s {PODS} -j ACCEPT\n-A ufw-user-input -s 192.0.2.7 -j ACCEPT\n-A ufw-user-input -p tcp -s {HOSTS} -j ACCEPT\n"
+    )
+    observed = {**observation(firewalld=False), **observations.ordinary(firewall="ufw"), "contents": {"/etc/ufw/user.rules": rules}}
+    lacks = host_preparation(topology("node"), host="h", observation=observed, packages={}, networks=["192.0.2.7/32", HOSTS])
+    assert lacks["commands"] == [["ufw", "allow", "from", HOSTS]]
+
+
+@pytest.mark.parametrize(("components", "packages"), [({}, ["apparmor"]), ({"kubelet": {}}, [])], ids=["new node", "running node"])
+def test_parser_of_apparmor_is_installed_on_new_nodes(components: dict[str, Any], packages: list[str]) -> None:
+    observed = {**observation(), **observations.ordinary(lacks_apparmor_parser=True), "components": components}
+    assert host_preparation(topology("node"), host="h", observation=observed, packages={}, networks=None)["packages"] == packages
 
 
 @pytest.mark.parametrize(

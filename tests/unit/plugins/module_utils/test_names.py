@@ -9,9 +9,19 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _names
 
 
-@pytest.mark.parametrize("name", ["m1", "m1.example.com", "0", "a-b", "a" * 49])
-def test_valid_host_names(name: str) -> None:
-    assert _names.host_name_problem(name) == ""
+@pytest.mark.parametrize(
+    ("name", "node"),
+    [
+        *((name, name) for name in ("m1", "m1.example.com", "0", "a-b", "a" * 49)),
+        ("K8S_Master_01", "k8s-master-01"),
+        ("m1_.Example.com.", "m1.example.com"),
+        ("192.0.2.1", "ip-192-0-2-1"),
+        ("ec2-203-0-113-200.eu-central-1.compute.amazonaws.com", "ec2-203-0-113-200"),
+        ("a" * 50, "a" * 40 + "-160b4e43"),
+    ],
+)
+def test_valid_host_names_and_their_nodes(name: str, node: str) -> None:
+    assert (_names.host_name_problem(name), _names.node_name(name), _names.node_name(node)) == ("", node, node)
 
 
 @pytest.mark.parametrize(
@@ -19,11 +29,8 @@ def test_valid_host_names(name: str) -> None:
     [
         pytest.param("", "is no host name", id="empty"),
         pytest.param("localhost", "means the control node", id="the control node"),
-        pytest.param("M1", "is no host name", id="upper case"),
-        pytest.param("m_1", "is no host name", id="underscore"),
+        pytest.param("127.0.0.1", "means the control node", id="the address of the control node"),
         pytest.param("-m1", "is no host name", id="dash first"),
-        pytest.param("m1-", "is no host name", id="dash last"),
-        pytest.param("m1.", "is no host name", id="dot last"),
         pytest.param("m..1", "is no host name", id="two dots"),
         pytest.param("../m1", "is no host name", id="path"),
         pytest.param("..", "is no host name", id="parent"),
@@ -34,9 +41,6 @@ def test_valid_host_names(name: str) -> None:
         pytest.param("m1 m2", "is no host name", id="space"),
         pytest.param("m\u00fc", "is no host name", id="not ASCII"),
         pytest.param("m\u0661", "is no host name", id="digit outside ASCII"),
-        pytest.param("192.0.2.1", "is an address", id="address"),
-        pytest.param("a" * 50, "has 50 characters", id="too long"),
-        pytest.param(".".join(["a" * 40] * 2), "has 81 characters", id="too long for a label's value"),
     ],
 )
 def test_invalid_host_names(name: str, reason: str) -> None:

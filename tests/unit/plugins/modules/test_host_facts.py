@@ -61,3 +61,18 @@ def test_architecture_needs_a_64_bit_system(machine: str, bits: int, architectur
     monkeypatch.setattr("platform.machine", lambda: machine)
     monkeypatch.setattr("sys.maxsize", 2 ** (bits - 1) - 1)
     assert host_facts._platform()["architecture"] == architecture
+
+
+def test_data_that_etcd_would_no_longer_find(log: Path, tmp_path: Path) -> None:
+    (tmp_path / "member/snap").mkdir()
+    (tmp_path / "member/snap/db").touch()
+    (tmp_path / "link").symlink_to(tmp_path)
+
+    def elsewhere(directory: Path, wal: Path | None = None) -> list[str]:
+        return host_facts.data_elsewhere([str(tmp_path)], directory=str(directory), log=str(wal or directory / "member/wal"))
+
+    assert elsewhere(tmp_path) == elsewhere(tmp_path / "link") == []
+    assert elsewhere(tmp_path / "new") == elsewhere(tmp_path / "new", log) == elsewhere(tmp_path, tmp_path / "ssd/wal") == [str(tmp_path)]
+    (tmp_path / "new").mkdir()
+    (tmp_path / "member").rename(tmp_path / "new/member")
+    assert elsewhere(tmp_path / "new") == []

@@ -202,6 +202,11 @@ def test_only_linked_artifacts_get_a_link() -> None:
     assert _plan.links([linked], "") == ()
 
 
+def test_plugins_of_cni_get_a_link_where_addons_look() -> None:
+    plugin = dataclasses.replace(ETCD_FILE, package="cni_plugins", file="bridge")
+    assert _plan.links([plugin], "/usr/local/bin") == (Link("/opt/cni/bin/bridge", plugin.path),)
+
+
 @pytest.mark.parametrize(
     ("entry", "observed", "line"),
     [

@@ -361,3 +361,10 @@ def test_facts_from_observation() -> None:
 @pytest.mark.parametrize("observation", [{}, {"files": None, "components": None}, {"components": {"other": {}}}])
 def test_missing_parts_of_an_observation_count_as_absent(observation: dict[str, Any]) -> None:
     assert _plan.plan(WEB, _model.facts_from_observation(WEB, observation)) == _plan.plan(WEB, FRESH_HOST)
+
+
+@pytest.mark.parametrize(("process", "verb"), [(True, "restart"), (False, "start")])
+def test_drift_starts_the_component_again(process: bool, verb: str) -> None:
+    facts = up_to_date()
+    facts = dataclasses.replace(facts, unit=dataclasses.replace(facts.unit, process=process), drift=("swap is on",))
+    assert _plan.plan(WEB, facts) == [ComponentStep(verb, "web.service", "swap is on")]

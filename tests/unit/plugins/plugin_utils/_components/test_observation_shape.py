@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._observation_shape import problem
+from tests import observations
 
 FILE = {"digest": "00", "mode": "0600", "owner": "root", "group": "root", "changed": 1.0}
 UNIT = {
@@ -34,6 +35,7 @@ NODE = {
     "status": {"conditions": [{"type": "Ready", "status": "True", "message": None}], "nodeInfo": {"swap": {"capacity": 0}}},
 }
 COMPLETE: dict[str, Any] = {
+    **observations.ordinary("192.0.2.1"),
     "artifacts": {"/opt/a": "00"},
     "certificates": {"/a.crt": {"pem": None, "key": "/a.key", "key_matches": False, "public_key": "", "authority": "etcd"}},
     "clock": 1.5,

@@ -56,3 +56,7 @@ def test_expelled_name_in_the_inventory_is_a_problem(groups: dict[str, list[str]
     result = [problem for problem in _expulsion.problems(inventory.hosts, inventory.expulsions) if "expelled" in problem.what]
     assert [problem.hosts for problem in result] == [("w2",)] * refused
     assert all("Give a new machine another name" in problem.remedy for problem in result)
+
+
+def test_expelled_node_cannot_return_with_another_spelling() -> None:
+    assert [problem.hosts for problem in _expulsion.problems(["W2"], [W2])] == [("W2",)]

@@ -2,59 +2,59 @@
 
 from __future__ import annotations
 
-import re
-from typing import Any
-
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _host_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
-DEFAULTS = {"cluster_name": "kubernetes", "cluster_allow_even_etcd": False}
 
-
-def inventory(groups: dict[str, str], *, connections: dict[str, str] | None = None, **variables: dict[str, Any]) -> Inventory:
-    """An inventory from groups with space-separated hosts. `connections` overrides the default addresses."""
-    split = {name: hosts.split() for name, hosts in groups.items()}
-    names = sorted({host for hosts in split.values() for host in hosts})
-    addresses = {name: f"192.0.2.{number}" for number, name in enumerate(names, start=1)}
-    return Inventory(groups=split, variables=variables, connections={**addresses, **(connections or {})}, defaults=DEFAULTS)
-
-
-def problems_of(cluster: Inventory) -> list[str]:
-    found = [problem for problem in _host_checks.problems(cluster)]
-    return [f"{problem.place or '+'.join(problem.hosts)}: {problem.what}" for problem in found]
+def problems_of(inventory):
+    return [f"{'+'.join(problem.hosts)}: {problem.what}" for problem in _host_checks.problems(inventory)]
 
 
 @pytest.mark.parametrize(
-    ("groups", "expected"),
+    ("hosts", "expected"),
     [
+        pytest.param("Master_1 192.0.2.9 m.example.com", [], id="names that are converted"),
+        pytest.param("a A", ["A+a: A, a would be the same node a"], id="only the case differs"),
+        pytest.param("a_b a-b", ["a-b+a_b: a-b, a_b would be the same node a-b"], id="underscore and dash"),
+        pytest.param("a;b ../c", ["../c: the name is no host name", "a;b: the name is no host name"], id="no names"),
+    ],
+)
+def test_names(hosts, expected):
+    problems = problems_of(Inventory({"masters": hosts.split()}, {}, {}, {}))
+    assert [problem.partition(" (")[0] for problem in problems] == expected
+
+
+@pytest.mark.parametrize(
+    ("connection", "node_address", "found", "address", "expected"),
+    [
+        pytest.param("192.0.2.9", None, None, "192.0.2.9", [], id="ansible_host is an address"),
+        pytest.param("a.example.com", "192.0.2.9", "192.0.2.8", "192.0.2.9", [], id="node_address comes first"),
+        pytest.param("203.0.113.9", None, "192.0.2.8", "192.0.2.8", [], id="found behind NAT"),
+        pytest.param("a.example.com", None, None, "", [], id="DNS name"),
+        pytest.param("", None, None, "", [], id="alias"),
+        pytest.param("127.0.0.1", None, None, "", [], id="forwarded port"),
+        pytest.param("192.0.2.9", "x", None, "x", ['a: node_address "x" is no IPv4 address'], id="node_address is no address"),
         pytest.param(
-            {"masters": "a A c", "workers": "c"}, ["A: the name", "A\\+a: .* differ only in"], id="names that differ only in case"
+            "", "127.0.0.1", None, "127.0.0.1", ['a: node_address "127.0.0.1" cannot be reached from the other hosts'], id="loopback"
         ),
-        pytest.param({"masters": "a;b", "workers": "../c"}, [r'\.\./c: the name "\.\./c"', 'a;b: the name "a;b"'], id="not RFC 1123"),
+        pytest.param("192.0.2.2", None, None, "192.0.2.2", ["a+b: a, b have the same address 192.0.2.2"], id="duplicate"),
+        pytest.param("", None, "192.0.2.2", "192.0.2.2", ["a+b: a, b have the same address 192.0.2.2"], id="duplicate in the record"),
     ],
 )
-def test_names(groups: dict[str, str], expected: list[str]) -> None:
-    problems = problems_of(inventory(groups))
-    assert len(problems) == len(expected), problems
-    assert [pattern for pattern, problem in zip(expected, problems) if not re.match(pattern, problem)] == []
+def test_addresses(connection, node_address, found, address, expected):
+    connections = {"a": connection, "b": "192.0.2.2"}
+    inventory = Inventory({"masters": ["a", "b"]}, {"a": {"node_address": node_address}}, connections, {}, found_addresses={"a": found})
+    assert (inventory.address("a"), problems_of(inventory)) == (address, expected)
 
 
-@pytest.mark.parametrize(
-    ("connection", "node_address", "expected"),
-    [
-        pytest.param("192.0.2.9", None, "", id="ansible_host is an address"),
-        pytest.param("a.example.com", "192.0.2.9", "", id="both"),
-        pytest.param("a.example.com", None, 'a: node_address is not set, and ansible_host "a.example.com" is no IPv4 address', id="name"),
-        pytest.param("", None, 'a: node_address is not set, and the name "a" is no IPv4 address', id="neither"),
-        pytest.param("192.0.2.9", "x", 'a: node_address "x" is no IPv4 address', id="node_address is no address"),
-        pytest.param("127.0.0.1", None, 'a: node_address is not set, and ansible_host "127.0.0.1" cannot be reached', id="loopback"),
-        pytest.param("192.0.2.2", None, "a+b: a, b have the same address 192.0.2.2", id="duplicate address"),
-        pytest.param("192.0.2.9", "192.0.2.2", "a+b: a, b have the same address 192.0.2.2", id="duplicate address in node_address"),
-    ],
-)
-def test_addresses(connection: str, node_address: str | None, expected: str) -> None:
-    problems = problems_of(inventory({"masters": "a", "workers": "b"}, connections={"a": connection}, a={"node_address": node_address}))
-    assert len(problems) == bool(expected), problems
-    assert not expected or problems[0].startswith(expected)
+def test_spare_needs_its_address_unless_it_is_a_node_too():
+    [problem] = _host_checks.problems(Inventory({"masters": ["m1"], "workers": ["w1"], "etcd_spares": ["s1", "w1"]}, {}, {}, {}))
+    assert problem.hosts == ("s1",)
+
+
+def test_playbooks_that_find_no_addresses_need_only_those_of_masters_and_members():
+    groups = {"masters": ["m1", "m2"], "etcd": ["e1"], "workers": ["w1"]}
+    [problem] = _host_checks.unknown_addresses(Inventory(groups, {}, {}, {}, found_addresses={"m1": "192.0.2.1"}))
+    assert sorted(problem.hosts) == ["e1", "m2"]

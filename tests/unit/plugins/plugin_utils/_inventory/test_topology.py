@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
 from typing import Any
 
@@ -103,6 +104,9 @@ def test_stacked_cluster() -> None:
     assert result["hosts"]["m1"] == {
         "name": "m1",
         "address": "192.0.2.11",
+        "address_is_set": False,
+        "outside": "",
+        "expects": {"modules": [], "programs_directory": "/opt/quorate", "moved_ports": [], "own_resolver": False, "own_programs": False},
         "peer_url": "https://192.0.2.11:2380",
         "kinds": ["etcd", "master", "node"],
         "zone": "a",
@@ -294,6 +298,7 @@ def test_fixed_settings() -> None:
         "cluster_domain": "cluster.local",
         "cluster_pod_network": "10.0.0.0/16",
         "cluster_service_network": "10.96.0.0/16",
+        "etcd-prefix in masters_api_server_flags": "/registry",
         "flannel_store": "kubernetes",
     }
 
@@ -345,3 +350,28 @@ def test_leaving_hosts_are_listed_separately_with_their_addresses() -> None:
         "m2": (result["hosts"]["m2"]["address"], ["etcd"]),
         "m3": ("192.0.2.13", ["etcd", "master"]),
     }
+
+
+@pytest.mark.parametrize(
+    ("connection", "outside"),
+    [("203.0.113.9", "203.0.113.9"), ("M1.example.com", "m1.example.com"), ("alias", ""), ("127.0.0.1", ""), ("10.0.0.5", "")],
+)
+def test_api_is_reached_from_outside_as_ansible_reaches_the_master(connection: str, outside: str) -> None:
+    cluster = inventory({"masters": ["M_1"], "workers": ["M_1"]})
+    result = _topology.topology(
+        dataclasses.replace(cluster, connections={"M_1": connection}, found_addresses={"M_1": "10.0.0.5"})
+    ).as_fact()
+    api = result["api"]
+    assert (api["endpoint"], api["servers"]) == (f"https://{outside or '10.0.0.5'}:6443", {"M_1": "https://10.0.0.5:6443"})
+    assert (connection.lower() in [*api["names"], *api["addresses"]]) == (bool(outside) or connection == "127.0.0.1")
+    assert (result["hosts"]["M_1"]["name"], result["etcd_initial_cluster"]) == ("m-1", "M_1=https://10.0.0.5:2380")
+
+
+def test_prefixes_in_etcd_cannot_change() -> None:
+    fixed = fact(masters_api_server_flags={"etcd-prefix": "/a"}, flannel_store="etcd", flannel_etcd_prefix="/b")["fixed_settings"]
+    assert (fixed["etcd-prefix in masters_api_server_flags"], fixed["flannel_etcd_prefix"]) == ("/a", "/b")
+
+
+def test_moved_ports_are_not_checked() -> None:
+    host = fact(workers_kube_proxy_config={"metricsBindAddress": "127.0.0.1:1"}, flannel_backend={"Type": "host-gw"})["hosts"]["w1"]
+    assert host["expects"]["moved_ports"] == [8472, 10249]

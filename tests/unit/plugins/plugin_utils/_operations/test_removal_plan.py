@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 from typing import Any
 
 import pytest
@@ -125,3 +126,12 @@ def test_force_ignores_problems() -> None:
 )
 def test_planned_steps_of_a_host(state: ClusterState, words: str) -> None:
     assert words in plan(Request(("m3",)), state).sentences[0]
+
+
+def test_node_has_another_name_than_its_host() -> None:
+    state = dataclasses.replace(cluster_state({"W_2": WORKER}, nodes="m1 w-2"), inventory=("m1", "W_2"))
+    removal = plan(Request(hosts=("W_2",)), state)
+    assert (summary(removal), removal.problems) == ("W_2 |  | W_2", ())
+    assert plan(Request(hosts=("w-2",)), dataclasses.replace(state, leaving={})).problems == (
+        "w-2 is W_2 in the inventory. Use that name.",
+    )

@@ -7,6 +7,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._rollout_plan import HostPlan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide
+from tests import observations
 
 KINDS = {"e1": ["etcd"], "m1": ["etcd", "master", "node"], "m2": ["etcd", "master", "node"], "w1": ["worker", "node"]}
 TOPOLOGY = {
@@ -35,13 +36,13 @@ def test_reset_also_finds_hosts_that_are_not_in_use():
 
 def test_survey():
     old = {"kubelet": {"unit": {"program": "/opt/quorate/kubernetes/1.36.4/kubelet", "active": "active"}}}
-    observations = {
+    observed = {
         "e1": {"components": {"etcd": {}, "node-exporter": {}}, "commands": {"openssl": None}},
         "m2": {"components": old, "etcd": {"quorum": True}},
         # A worker that claims to be a member.
         "w1": {"components": {}, "etcd": {"quorum": True}, "reboot": {"planned": True}, "unmanaged_services": ["firewalld"]},
     }
-    assert filled(_decide.survey(TOPOLOGY, observations)) == {
+    assert filled(_decide.survey(TOPOLOGY, {name: {**observations.ordinary(), **one} for name, one in observed.items()})) == {
         "masters": ["m2"],
         "etcd": ["m2", "e1", "m1"],
         "with_quorum": ["m2"],

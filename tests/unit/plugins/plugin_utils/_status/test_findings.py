@@ -10,7 +10,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _findings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Addon, Certificate, Etcd, Member, Server
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Addon, Certificate, Etcd, Member, Node, Server
 
 from .examples import DAY, MASTERS, NOW, UNREACHABLE, facts, host
 
@@ -296,3 +296,47 @@ def test_members_with_a_dropped_ca_lead_to_rotate_ca_and_not_to_a_lost_quorum() 
     )
     assert (finding.state, finding.category, finding.hosts) == ("broken", "etcd", tuple(MASTERS))
     assert finding.command.endswith("quorate.kubernetes.rotate_ca")
+
+
+def subnets(**silent: str) -> dict[str, Any]:
+    """Each worker has the subnet of its number, and gets no answer from those with these numbers."""
+    return {"hosts": {name: {"subnet": name[1], "silent": tuple(silent.get(name, ""))} for name in ("w1", "w2", "w3")}}
+
+
+@pytest.mark.parametrize(
+    ("changes", "expected"),
+    [
+        pytest.param(
+            {"hosts": {"w1": {"drift": (("systemd-sysctl", "net.ipv4.ip_forward is 0 instead of 1"),)}}},
+            ["b network: pods on w1 are cut off: net.ipv4.ip_forward is 0 instead of 1"],
+            id="no forwarding",
+        ),
+        pytest.param(
+            {"hosts": {"w1": {"drift": (("systemd-sysctl", "kernel.panic is 0 instead of 10"),)}}},
+            ["w hosts: kernel.panic is 0 instead of 10 on w1"],
+            id="other kernel setting",
+        ),
+        pytest.param(
+            {
+                "hosts": {"w1": {"drift": (("flanneld", "its Node was deleted"), ("kubelet", "its Node was deleted"))}},
+                "api": {"nodes": {name: Node() for name in (*MASTERS, "w2", "w3")}},
+            },
+            ["b network: pods on w1 are cut off: its Node was deleted"],
+            id="deleted Node",
+        ),
+        pytest.param(
+            {"hosts": {"w1": {"damage": ("/a is missing", "/b is missing")}}},
+            ["w hosts: w1: /a is missing, and 1 more difference"],
+            id="files",
+        ),
+        pytest.param(subnets(), [], id="all answer"),
+        pytest.param(subnets(w1="9"), [], id="node outside of the run"),
+        pytest.param(
+            subnets(w1="2", w2="13", w3="2"),
+            ["b network: pods on w2 do not reach those on w1, w3: a firewall may block UDP port 8472 between them"],
+            id="one node behind a firewall",
+        ),
+    ],
+)
+def test_drift_and_the_network_of_pods(changes: dict[str, Any], expected: list[str]) -> None:
+    assert shown(changes) == expected

@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _model
+from tests import observations
 
 from .examples import facts
 
@@ -50,14 +51,14 @@ def test_any_result_is_accepted(value: Any) -> None:
     """No result of a host makes the report fail."""
     keys = ("servers", "nodes", "addons", "unread", "members", "alarms", "quorum", "msg", "cause")
     for result in (value, {**dict.fromkeys(keys, value), "reachable": True}):
-        assert isinstance(_model.api(result), _model.Api)
+        assert isinstance(_model.api(result, hosts={}), _model.Api)
         assert isinstance(_model.etcd(result), _model.Etcd)
-        assert _model.host(result, login="w1").problem
+        assert _model.host(result, login="w1", wanted={}).problem
     entry = dict.fromkeys(
         ("name", "ready", "reason", "since", "version", "kind", "healthy", "database_size", "database_quota", "alarm"), value
     )
     result = {"servers": {"m1": entry}, "nodes": [entry], "addons": [entry], "reachable": True, "members": [entry], "alarms": [entry]}
-    json.dumps([_model.api(result).servers["m1"].version, _model.etcd(result).members[0].size], allow_nan=False)
+    json.dumps([_model.api(result, hosts={}).servers["m1"].version, _model.etcd(result).members[0].size], allow_nan=False)
 
 
 def test_results_of_modules() -> None:
@@ -69,7 +70,8 @@ def test_results_of_modules() -> None:
             ],
             "addons": [{"kind": "DaemonSet", "name": "agent", "reason": ""}],
             "unread": ["pods: forbidden"],
-        }
+        },
+        hosts={},
     )
     assert api.answers
     assert api.servers["m2"] == _model.Server("", "no answer")
@@ -92,8 +94,9 @@ def test_results_of_modules() -> None:
 def test_observation_of_a_host(timer: str, units: dict[str, str]) -> None:
     program = "/opt/quorate/kubernetes/1.37.1/kubelet"
     observed = {
+        **observations.ordinary(),
         "components": {
-            "kubelet": {"unit": {"active": "active", "static": False, "program": program}},
+            "kubelet": {"unit": {"active": "active", "static": False, "enabled": True, "program": program}},
             "etcd-snapshot": {"unit": {"active": timer, "static": True, "program": ""}},
         },
         "certificates": {"/etc/kubernetes/kubelet/client.crt": {"pem": "damaged"}, "/etc/etcd/pki/peer.crt": {"pem": None}},
@@ -106,7 +109,7 @@ def test_observation_of_a_host(timer: str, units: dict[str, str]) -> None:
         "clock_skew": 1.5,
         "etcd": {"free": 5.0, "snapshot": "20270115T080000Z.db"},
     }
-    host = _model.host({"ansible_facts": {"host_observation": observed}}, login="root@w1")
+    host = _model.host({"ansible_facts": {"host_observation": observed}}, login="root@w1", wanted={})
     assert host == _model.Host(
         "root@w1",
         units=units,
@@ -121,9 +124,37 @@ def test_observation_of_a_host(timer: str, units: dict[str, str]) -> None:
 
 
 def test_unreachable_host() -> None:
-    host = _model.host({"unreachable": True, "msg": "No route\nto host"}, login="w1")
+    host = _model.host({"unreachable": True, "msg": "No route\nto host"}, login="w1", wanted={})
     assert host == _model.Host("w1", problem="No route to host", unreachable=True)
 
 
 def test_example_is_healthy() -> None:
     assert facts().api.answers
+
+
+def test_nodes_have_their_name_of_the_inventory() -> None:
+    result = {"servers": {}, "nodes": [{"name": "worker-1"}, {"name": "other"}]}
+    assert list(_model.api(result, hosts={"worker-1": "Worker_1"}).nodes) == ["Worker_1", "other"]
+
+
+def test_what_was_taken_from_a_host() -> None:
+    unit = {"active": "active", "static": False, "enabled": False, "program": ""}
+    observed = {
+        **observations.ordinary("192.0.2.1", cni={"path": "/etc/cni/net.d/05-other.conf", "types": ["bridge"]}),
+        "components": {"flanneld": {"unit": unit, "altered": ["/etc/a", "/etc/b"], "drift": ["the interface\x1b is down"]}},
+        "files": {"/etc/a": None, "/etc/b": {"digest": "1"}},
+        "missing_artifacts": ["/opt/c"],
+        "pod_network": {"subnet": "10.244.1.0/24", "stale": "", "silent": ["10.244.2.0/24"]},
+        "certificates": {},
+        "reboot": None,
+        "space": {},
+    }
+    host = _model.host({"ansible_facts": {"host_observation": observed}}, login="w1", wanted={"address": "192.0.2.1"})
+    assert (host.drift, host.subnet, host.silent) == ((("flanneld", "the interface is down"),), "10.244.1.0/24", ("10.244.2.0/24",))
+    assert [one.split()[:3] for one in host.damage] == [
+        ["/etc/a", "is", "missing"],
+        ["/etc/b", "was", "changed"],
+        ["flanneld", "is", "disabled,"],
+        ["/opt/c", "is", "missing"],
+    ]
+    assert ["05-other.conf" in one for one in host.obstacles] == [True]

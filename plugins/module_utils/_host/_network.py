@@ -1,0 +1,133 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: addresses, routes and sockets of a host. They are read from the kernel, because small images lack the program ip."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import errno
+import ipaddress
+import os
+import selectors
+import socket
+import struct
+import sys
+import time
+from collections.abc import Iterable, Iterator
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
+
+# From linux/netlink.h, linux/rtnetlink.h and linux/if_addr.h.
+_NEW_ADDRESS, _GET_ADDRESS, _DUMP_REQUEST, _LOCAL, _LABEL = 20, 22, 0x301, 2, 3
+_HEADER, _ADDRESS_HEADER, _ATTRIBUTE = struct.Struct("=IHHII"), struct.Struct("=BBBBI"), struct.Struct("=HH")
+_LISTENING = {"tcp": "0A", "udp": "07"}
+_PERMANENT = 0x4
+
+
+@dataclasses.dataclass(frozen=True)
+class Route:
+    """A route of the main table. Its gateway may be empty."""
+
+    network: str
+    gateway: str
+    interface: str
+
+
+def addresses() -> list[tuple[str, ipaddress.IPv4Interface]]:
+    """All IPv4 addresses, each with the name of its interface."""
+    found: list[tuple[str, ipaddress.IPv4Interface]] = []
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE) as kernel:
+        request = _ADDRESS_HEADER.pack(socket.AF_INET, 0, 0, 0, 0)
+        kernel.send(_HEADER.pack(_HEADER.size + len(request), _GET_ADDRESS, _DUMP_REQUEST, 1, 0) + request)
+        while True:
+            for kind, body in _parts(kernel.recv(1 << 16), _HEADER):
+                if kind != _NEW_ADDRESS:
+                    return found
+                attributes = dict(_parts(body[_ADDRESS_HEADER.size :], _ATTRIBUTE))
+                name = attributes.get(_LABEL, b"").rstrip(b"\0").decode("utf-8", "replace")
+                found.append((name, ipaddress.IPv4Interface((attributes[_LOCAL], body[1]))))
+
+
+def _parts(data: bytes, header: struct.Struct) -> Iterator[tuple[int, bytes]]:
+    """Type and content of the messages or attributes of netlink. Each begins with its length, and is padded to four bytes."""
+    start = 0
+    while start + header.size <= len(data):
+        length, kind = header.unpack_from(data, start)[:2]
+        yield kind, data[start + header.size : start + length]
+        start += max(header.size, (length + 3) & ~3)
+
+
+def login_address() -> str:
+    """The address of this host at which the SSH connection of the run has arrived; empty if it is unknown."""
+    pid = os.getpid()
+    # sudo removes the variable, but the processes before it still have it.
+    with contextlib.suppress(OSError):
+        while pid > 1:
+            with open(f"/proc/{pid}/environ", "rb") as file:
+                for entry in file.read().split(b"\0"):
+                    if entry.startswith(b"SSH_CONNECTION=") and len(words := entry.decode("ascii", "replace").split()) == 4:
+                        return words[2]
+            with open(f"/proc/{pid}/stat", "rb") as file:
+                pid = int(file.read().rsplit(b")", 1)[1].split()[1])
+    return ""
+
+
+def listeners(protocol: str) -> list[tuple[str, int]]:
+    """Address and port of each socket of C(tcp) or C(udp) that waits for clients. The address 0.0.0.0 means all."""
+    found = set()
+    for table in (protocol, f"{protocol}6"):
+        with contextlib.suppress(FileNotFoundError), open(f"/proc/net/{table}", encoding="ascii") as lines:
+            next(lines, None)
+            for line in lines:
+                _number, local, _remote, state = line.split()[:4]
+                if state == _LISTENING[protocol]:
+                    found.add((_address(local.partition(":")[0]), int(local.partition(":")[2], 16)))
+                elif protocol == "tcp":
+                    break  # The kernel lists listeners first. A busy node has many thousand connections after them.
+    return sorted(found)
+
+
+def _address(digits: str) -> str:
+    """An address as /proc/net prints it: words of 32 bits in the byte order of the host."""
+    parsed = ipaddress.ip_address(b"".join(int(digits[at : at + 8], 16).to_bytes(4, sys.byteorder) for at in range(0, len(digits), 8)))
+    return "0.0.0.0" if parsed.is_unspecified else str(getattr(parsed, "ipv4_mapped", None) or parsed)  # noqa: S104 - nothing is bound
+
+
+def routes() -> list[Route]:
+    return [
+        Route(f"{_address(network)}/{bin(int(mask, 16)).count('1')}", _address(gateway) if int(gateway, 16) else "", interface)
+        for interface, network, gateway, *_others, mask in (row[:8] for row in _table("route"))
+    ]
+
+
+def permanent_neighbours(interface: str) -> set[str]:
+    """The addresses that a program has put into the ARP table of an interface."""
+    return {row[0] for row in _table("arp") if row[5] == interface and int(row[2], 16) & _PERMANENT}
+
+
+def _table(name: str) -> list[list[str]]:
+    return [line.split() for line in (_files.read_file(f"/proc/net/{name}") or b"").decode("utf-8", "replace").splitlines()[1:]]
+
+
+def silent(targets: Iterable[str], *, port: int, timeout: float) -> set[str]:
+    """Those of the addresses that do not answer a TCP connection. A refusal is an answer: it has travelled both ways."""
+    left = set(targets)
+    with contextlib.ExitStack() as sockets, selectors.DefaultSelector() as waiting:
+        for target in left:
+            client = sockets.enter_context(socket.socket())
+            client.setblocking(False)
+            with contextlib.suppress(OSError):
+                try:
+                    client.connect((target, port))
+                except BlockingIOError:
+                    waiting.register(client, selectors.EVENT_WRITE, (client, target))
+        end = time.monotonic() + timeout
+        while waiting.get_map() and time.monotonic() < end:
+            for key, _events in waiting.select(end - time.monotonic()):
+                client, target = key.data
+                waiting.unregister(client)
+                if client.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR) in (0, errno.ECONNREFUSED):
+                    left.discard(target)
+    return left

@@ -1,0 +1,116 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: observes the network of pods on a node: its subnet, its routes, and whether other nodes answer."""
+
+from __future__ import annotations
+
+import contextlib
+import ipaddress
+import os
+import re
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _network
+
+SUBNET_FILE = "/run/flannel/subnet.env"
+NODE_SETTINGS = "/etc/kubernetes/flanneld/net-conf.json"
+"""Only nodes that get their subnet from their Node have this file."""
+
+BRIDGE = "cni0"
+TUNNEL = re.compile(r"flannel\.\d+")
+
+PROBED_PEERS = 16
+PROBE_PORTS = (9, 10250)
+"""First a port on which nothing listens, which no program logs. If a firewall drops that, the port of kubelet."""
+PROBE_SECONDS = 1.5
+
+
+def subnet(path: str = SUBNET_FILE) -> str:
+    """The subnet from which new pods get their addresses; empty if flannel has none."""
+    found = re.search(rb"(?m)^FLANNEL_SUBNET=(\S+)$", _files.read_file(path) or b"")
+    try:
+        return str(ipaddress.IPv4Interface(found[1].decode()).network) if found else ""
+    except ValueError:
+        return ""
+
+
+def observe(node: dict[str, Any] | None, *, deleted: bool, probe: bool) -> dict[str, Any] | None:
+    """The section C(pod_network) of an observation. None if the host has no subnet.
+
+    Args:
+        node: the Node of the host; None if it could not be read.
+        deleted: whether the API has said that there is no such Node.
+        probe: whether to connect to other nodes through the tunnel.
+    """
+    own = subnet()
+    if not own:
+        return None
+    assigned = (node or {}).get("spec", {}).get("podCIDR") if os.path.exists(NODE_SETTINGS) else None
+    bridges = [str(address.network) for name, address in _network.addresses() if name == BRIDGE]
+    return {
+        "subnet": own,
+        "stale": why_stale(own, assigned=assigned, bridges=bridges, deleted=deleted),
+        "silent": _silent(own) if probe else [],
+    }
+
+
+def why_stale(own: str, *, assigned: str | None, bridges: list[str], deleted: bool) -> str:
+    """Why the pods of a node need new addresses; empty if they do not."""
+    if deleted:
+        return "its Node was deleted"
+    wanted = assigned or own
+    former = next((one for one in (own, *bridges) if one != wanted), "")
+    return f"its subnet has changed from {former} to {wanted}" if former else ""
+
+
+def _silent(own: str) -> list[str]:
+    """The subnets of the next nodes that do not answer. So each node is probed by some others, however large the cluster is."""
+    routes = [route for route in _network.routes() if TUNNEL.fullmatch(route.interface)]
+    peers = {route.gateway: route.network for route in routes if route.gateway}
+    start = ipaddress.IPv4Network(own).network_address
+    left = set(sorted(peers, key=lambda peer: (ipaddress.IPv4Address(peer) < start, ipaddress.IPv4Address(peer)))[:PROBED_PEERS])
+    for port in PROBE_PORTS:
+        left = _network.silent(left, port=port, timeout=PROBE_SECONDS)
+    return sorted(peers[peer] for peer in left)
+
+
+def losses() -> list[str]:
+    """What flanneld has set up at its start, and does not set up again while it runs."""
+    if not subnet():
+        return [f"{SUBNET_FILE} is missing"]
+    return [loss for name in _tunnels() if (loss := _loss_of_tunnel(name))]
+
+
+def _tunnels() -> list[str]:
+    """The interfaces of the backend vxlan."""
+    return sorted(name for name in os.listdir("/sys/class/net") if TUNNEL.fullmatch(name))
+
+
+def _loss_of_tunnel(name: str) -> str:
+    if not int(_files.read_file(f"/sys/class/net/{name}/flags") or b"0", 16) & 1:
+        return f"the interface {name} is down"
+    if name not in dict(_network.addresses()):
+        return f"the interface {name} has no address"
+
+    def unrouted() -> bool:
+        routed = {route.gateway for route in _network.routes() if route.interface == name}
+        # An interface that was down has lost its neighbours too, but not the addresses of the other ends of the tunnel.
+        return bool(_network.permanent_neighbours(name) - routed) if routed else _has_other_ends(name)
+
+    # flanneld adds the route of a new node last.
+    return "" if _host.wait_until(lambda: not unrouted(), timeout=0.5) else f"routes of the interface {name} are missing"
+
+
+def _has_other_ends(name: str) -> bool:
+    try:
+        return " dst " in _host.run(["bridge", "fdb", "show", "dev", name], check=False).out
+    except _host.HostError:
+        return bool(_network.permanent_neighbours(name))
+
+
+def remove_damaged_tunnels() -> None:
+    """Let the next start of flanneld set its interface up from nothing, without entries of former nodes."""
+    for name in filter(_loss_of_tunnel, _tunnels()):
+        with contextlib.suppress(_host.HostError):
+            _host.run(["ip", "link", "delete", name])

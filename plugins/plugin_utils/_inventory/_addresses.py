@@ -1,0 +1,113 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: finds the address of a host whose inventory does not have it, and the record of these addresses.
+
+An address becomes a part of certificates, and other hosts connect to it. So a host is asked only once, and cannot take that of another one.
+"""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import ipaddress
+import re
+from collections.abc import Collection, Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import address_problem
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, show_name
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _identity, _record
+
+FILE = "node_addresses.txt"
+LINE = re.compile(r"(\S+)\s+has the address\s+(\d+\.\d+\.\d+\.\d+)")
+
+VIRTUAL = re.compile(r"lo|(br-|cali|cilium|cni|docker|flannel|kube-|lxcbr|lxdbr|nodelocaldns|podman|tunl|veth|virbr|weave).*")
+"""Interfaces that lead to containers and virtual machines, and not to other hosts."""
+
+SHOWN = 6
+
+HOW_TO_FIND = (
+    f"Run site once without --limit. Or get {FILE} from whoever has built the cluster, and put it beside the inventory. Or set node_address"
+)
+
+Topology = Mapping[str, Any]
+Observation = Mapping[str, Any]
+
+
+def parse(text: str) -> dict[str, str]:
+    return {host: address for host, address in _record.parse(text, LINE, file=FILE, example="HOST has the address 192.0.2.11")}  # noqa: C416 - tuples of any length
+
+
+def render(addresses: Mapping[str, str]) -> str:
+    return "".join(f"{host} has the address {address}\n" for host, address in sorted(addresses.items()))
+
+
+def candidates(observation: Observation) -> dict[str, str]:
+    """The addresses of a host that other hosts may reach, each with its interface."""
+    return {
+        address: interface
+        for address, interface in observation["system"]["addresses"].items()
+        if not address_problem(address) and not ipaddress.IPv4Address(address).is_link_local and not VIRTUAL.fullmatch(interface)
+    }
+
+
+def listed(addresses: Mapping[str, str]) -> str:
+    """Addresses with their interfaces, for a message."""
+    return ", ".join(f"{address} ({show_name(interface)})" for address, interface in [*addresses.items()][:SHOWN]) or "no IPv4 address"
+
+
+@dataclasses.dataclass(frozen=True)
+class Found:
+    """The address of each host that needs one, and why others have none: a line each."""
+
+    addresses: Mapping[str, str]
+    problems: tuple[str, ...]
+
+
+def find(topology: Topology, observations: Mapping[str, Observation]) -> Found:
+    """Find the addresses that the topology lacks, or that their hosts do not have."""
+    hosts = topology["hosts"]
+    needing = [name for name, one in observations.items() if _needs_address(hosts[name], one)]
+    taken = {hosts[name]["address"] for name in hosts.keys() - set(needing)}
+    # Such as the address that each machine of Vagrant has behind its own NAT.
+    owners = collections.Counter(address for one in observations.values() for address in candidates(one)) if needing else {}
+    found, problems = {}, []
+    for name in needing:
+        # Only a master may have the address of the API. Another host would get a certificate that clients accept as that of the API.
+        reserved = () if name in topology["masters"] else topology["api"]["addresses"]
+        own = candidates(observations[name])
+        free = [address for address in own if owners[address] == 1 and address not in taken and address not in reserved]
+        if address := _choose(hosts[name], observations[name], free):
+            found[name] = address
+        else:
+            shared = " Other hosts have these too, or the inventory names one machine twice." if own and not free else ""
+            problems.append(f"{name}: It has {listed(own)}.{shared}")
+    if problems:
+        remedy = "The address of these hosts is not clear. Set node_address of each to the one by which the other hosts reach it:"
+        problems = [remedy, *problems[:20], *([f"... and {len(problems) - 20} more hosts"] if problems[20:] else [])]
+    behind_nat = any(hosts[name]["address"] for name in needing)
+    return Found(found, (*problems, *_unasked(topology, observations, doubts=behind_nat and not topology["has_found_addresses"])))
+
+
+def _needs_address(host: Mapping[str, Any], observation: Observation) -> bool:
+    present = observation["system"]["addresses"]
+    if host["address_is_set"] or host["address"] in present:
+        return False
+    # A host keeps the address that it was built with, until the inventory names another one. The preflight says that it has lost it.
+    return not host["address"] or host["outside"] in present or _identity.of(observation).address != host["address"]
+
+
+def _choose(host: Mapping[str, Any], observation: Observation, free: Collection[str]) -> str:
+    built = _identity.of(observation).address
+    if built:
+        return next((address for address in (built, host["outside"]) if address in free), "")
+    login = observation["system"]["login_address"]
+    return str(login) if login in free else next(iter(free)) if len(free) == 1 else ""
+
+
+def _unasked(topology: Topology, observed: Collection[str], *, doubts: bool) -> list[str]:
+    """Every node connects to the masters and members. With C(doubts), their ansible_host may be a public address too."""
+    absent = {name: topology["hosts"][name] for name in (*topology["masters"], *topology["etcd"]) if name not in observed}
+    unknown = [name for name, host in absent.items() if not host["address"] or (doubts and not host["address_is_set"])]
+    return [f"The address of {show_hosts(unknown)} is not known, and this run does not ask there. {HOW_TO_FIND}."] if unknown else []

@@ -1,0 +1,60 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the ports on which the components of a host listen, and those that another program has taken."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import Any
+from urllib.parse import urlsplit
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+
+ALL, LOOPBACK = "0.0.0.0", "127.0.0.1"  # noqa: S104 - nothing is bound
+
+MOVABLE = {
+    2381: ("etcd_flags", "listen-metrics-urls"),
+    8472: ("flannel_backend", "Port"),
+    10249: ("workers_kube_proxy_config", "metricsBindAddress"),
+    10250: ("workers_kubelet_config", "port"),
+}
+"""Ports that an inventory can move, each with the variable and its key."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Port:
+    """A port of a component."""
+
+    component: str
+    number: int
+    address: str = LOOPBACK
+    protocol: str = "tcp"
+
+
+def of_host(host: Mapping[str, Any], api: Mapping[str, Any]) -> list[Port]:
+    """The ports of a host of the topology."""
+    ports = [
+        *(Port(one.name, number) for one in _component_table.components() if one.role != "load_balancer" for number in one.local_ports),
+        *(Port("etcd", number, host["address"]) for number in (2379, 2380)),
+        Port("etcd", 2379),
+        Port("kube-apiserver", api["port"], ALL),
+        Port("kubelet", 10250, ALL),
+        Port("flanneld", 8472, ALL, "udp"),
+        *([Port("api-load-balancer", urlsplit(api["local"]).port or 0)] if api["balanced"] else []),
+        *(
+            Port("metrics-proxy", urlsplit(url).port or 0, host["address"])
+            for url in _component_table.local_metrics(host["kinds"], balanced=api["balanced"]).values()
+        ),
+    ]
+    wanted = _component_table.on_host(host["kinds"])
+    return [port for port in ports if port.component in wanted and port.number not in host["expects"]["moved_ports"]]
+
+
+def taken(ports: Sequence[Port], listeners: Sequence[Mapping[str, Any]], *, started: Collection[str]) -> Iterator[Port]:
+    """The ports on which something listens, although their component is not among the C(started) ones."""
+    for port in ports:
+        addresses = {one["address"] for one in listeners if (one["protocol"], one["port"]) == (port.protocol, port.number)}
+        if port.component not in started and addresses and (port.address == ALL or addresses & {ALL, port.address}):
+            yield port

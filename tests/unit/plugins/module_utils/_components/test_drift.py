@@ -1,0 +1,53 @@
+"""Effects of a component that something else has undone."""
+
+from __future__ import annotations
+
+from unittest import mock
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _drift
+from lab import archive
+
+KERNEL = {
+    "net/ipv4/ip_forward": "0",
+    "net/ipv4/tcp_rmem": "1\t2\t3",
+    "net/ipv4/conf/eth0.7/rp_filter": "1",
+    "net/netfilter/nf_conntrack_max": "9",
+}
+
+
+@pytest.mark.parametrize(
+    ("line", "expected"),
+    [
+        ("-net.ipv4.ip_forward = 1", ["net.ipv4.ip_forward is 0 instead of 1"]),
+        ("net.ipv4.ip_forward=0", []),
+        ("-net.ipv4.tcp_rmem = 1  2 3", []),
+        ("net.ipv4.conf.eth0/7.rp_filter = 0", ["net.ipv4.conf.eth0/7.rp_filter is 1 instead of 0"]),
+        ("net/ipv4/conf/eth0.7/rp_filter = 0", ["net/ipv4/conf/eth0.7/rp_filter is 1 instead of 0"]),
+        ("-net.bridge.of-another-kernel = 1", []),
+        ("net.ipv4.conf.*.rp_filter = 0", []),
+        ("net.netfilter.nf_conntrack_max = 1", []),
+    ],
+)
+def test_kernel_settings(tmp_path, line, expected):
+    for name, value in KERNEL.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(value + "\n")
+    assert list(_drift.kernel_settings([line], str(tmp_path))) == expected
+
+
+def test_difference_that_survives_a_start_is_no_drift_unless_pods_need_it():
+    forwarding, printed = "net.ipv4.ip_forward is 0 instead of 1", "a.b is 16 instead of 0x10"
+    with mock.patch.dict(_drift.CHECKS, {"systemd-sysctl": lambda _files: iter([forwarding, printed])}):
+        assert _drift.of("systemd-sysctl", {}) == [forwarding, printed]
+        assert _drift.of("systemd-sysctl", {"settled": _drift.settled("systemd-sysctl", [])}) == [forwarding]
+
+
+@pytest.mark.parametrize(
+    ("name", "checked"), [("registry.example.com/pause:3.10", True), ("pause:3.10", False), ("docker.io/library/a:1", False)]
+)
+def test_names_in_an_archive(tmp_path, name, checked):
+    (tmp_path / "image.tar").write_bytes(archive.docker_archive(archive.Image(name, "pause", "amd64"), b""))
+    assert _drift.image_names(str(tmp_path / "image.tar")) == [name] * checked
+    assert _drift.image_names(__file__) == []

@@ -1,0 +1,52 @@
+"""Addresses, routes and sockets, as the kernel of this machine has them."""
+
+from __future__ import annotations
+
+import os
+import socket
+import subprocess
+import sys
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _network
+
+
+def test_addresses():
+    assert ("lo", "127.0.0.1/8") in [(name, str(address)) for name, address in _network.addresses()]
+
+
+@pytest.mark.parametrize(("protocol", "kind"), [("tcp", socket.SOCK_STREAM), ("udp", socket.SOCK_DGRAM)])
+def test_listeners(protocol, kind):
+    with socket.socket(type=kind) as server:
+        server.bind(("127.0.0.2", 0))
+        own = server.getsockname()
+        if protocol == "tcp":
+            server.listen()
+        assert own in _network.listeners(protocol)
+    assert own not in _network.listeners(protocol)
+
+
+@pytest.mark.skipif(sys.byteorder != "little", reason="the texts are those of amd64 and arm64")
+@pytest.mark.parametrize(
+    ("digits", "address"),
+    [("0B0200C0", "192.0.2.11"), ("0" * 32, "0.0.0.0"), ("0000000000000000FFFF00000100007F", "127.0.0.1"), ("0" * 24 + "01000000", "::1")],  # noqa: S104 - nothing is bound
+)
+def test_addresses_of_proc(digits, address):
+    assert _network._address(digits) == address
+
+
+def test_refusal_is_an_answer_and_a_dropped_packet_is_none():
+    with socket.socket() as server, socket.socket() as first:
+        server.bind(("127.0.0.2", 0))
+        server.listen(0)
+        # The kernel drops further connections while this one waits to be accepted.
+        first.connect(server.getsockname())
+        assert _network.silent(["127.0.0.2", "127.0.0.3"], port=server.getsockname()[1], timeout=0.3) == {"127.0.0.2"}
+
+
+def test_login_address_is_found_although_sudo_has_removed_the_variable():
+    code = f"import sys; sys.path[:0] = {sys.path!r}; from {_network.__name__} import login_address; print(login_address())"
+    command = ["sh", "-c", 'env -u SSH_CONNECTION "$@"; true', "sh", sys.executable, "-c", code]
+    environment = {**os.environ, "SSH_CONNECTION": "198.51.100.1 50000 192.0.2.11 22"}
+    assert subprocess.run(command, env=environment, capture_output=True, text=True, check=True).stdout == "192.0.2.11\n"
