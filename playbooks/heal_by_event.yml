@@ -13,7 +13,7 @@
     - name: Run the playbook heal with the original inventory
       # ansible-rulebook gives a playbook a copy of its inventory and deletes it afterwards. The record of a replacement would be lost with the copy.
       ansible.builtin.command:
-        argv: "{{ __heal_start + heal_watcher_arguments | default([]) + ['quorate.kubernetes.heal'] }}"
+        argv: "{{ __heal_start + heal_watcher_arguments | default([]) | quorate.kubernetes.as_list + ['quorate.kubernetes.heal'] }}"
       vars:
         __heal_start:
           - "{{ ansible_playbook_python | dirname }}/ansible-playbook"

@@ -12,7 +12,8 @@ from pathlib import Path
 from typing import Any, Self
 
 from ansible.parsing.dataloader import DataLoader
-from ansible.template import Templar
+
+from tests.templating import templar_with
 
 ROLE = Path(__file__).resolve().parents[2] / "roles/log_shipper"
 
@@ -36,14 +37,14 @@ def role_variables(kinds: list[str], **settings: Any) -> dict[str, Any]:
 def config(kinds: list[str], **settings: Any) -> Any:
     """The configuration of the log shipper on a host of these kinds."""
     variables = role_variables(kinds, **settings)
-    return Templar(loader=DataLoader(), variables=variables).template(variables["__log_shipper_config"])
+    return templar_with(variables).template(variables["__log_shipper_config"])
 
 
 def secrets(**settings: Any) -> str:
     """The content of the file with headers and TLS settings."""
     variables = role_variables(["node"], **settings)
     [component] = variables["__log_shipper_components"]
-    return str(Templar(loader=DataLoader(), variables=variables).template(component["files"][1]["secret"]))
+    return str(templar_with(variables).template(component["files"][1]["secret"]))
 
 
 @dataclass(frozen=True)

@@ -13,7 +13,7 @@ import time
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _inventory_records, _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _authorization
@@ -67,7 +67,7 @@ def find(variables: Mapping[str, Any], store: _authority.AuthorityStore, *, file
     observed = _observation.of_hosts(masters, hostvars, run=_observation.run_of(variables)).values()
     texts = [*files, *((one.get("contents") or {}).get(_authorization.PATH) or "" for one in observed)]
     denied = [one for text in texts for one in _authorization.denials(text)]
-    folder = str(_ansible.raw_variables(hostvars, masters[0]).get("inventory_dir") or "") if masters else ""
+    folder = str(topology.get("directory") or "")
     of_topology = _expulsion.parse("\n".join((topology.get("expelled") or {}).values()))
     # Read again, because this run may have added lines since it made the topology.
     recorded = [*of_topology, *_inventory_records.expulsions(folder)]

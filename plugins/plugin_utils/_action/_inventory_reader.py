@@ -186,13 +186,13 @@ class Reader:
             host.problems.append(_not_converted(name, empty=empty, differs=result.differs))
 
     def _roles_convert(self, name: str, result: _expressions.Value) -> bool:
-        """Whether the roles read a value correctly that cannot be replaced for them."""
+        """Whether the roles read a value correctly that cannot be replaced for them. They parse lists and mappings with filters."""
         kind = self._known.specs[name].get("type")
         if result.differs or result.value == _expressions.OMIT:
             return False
         if self._known.means_default(name, result.value):
-            return False
-        return kind == "bool" and result.value.lower() in TRUTH_WORDS
+            return result.value is not None and kind in ("list", "dict") and self._known.default(name) in ([], {})
+        return kind != "bool" or result.value.lower() in TRUTH_WORDS
 
     def _size_problem(self, value: Any) -> str:
         return self._look_at(value)[1]
@@ -235,4 +235,4 @@ def _not_converted(name: str, *, empty: bool, differs: bool) -> tuple[str, str]:
         return f"{name} is empty, but cannot get its default, because {why}", f"Leave {name} out"
     if differs:
         return f"{name} uses omit or the default of a role, but cannot be computed for the roles, because {why}", "Write the value out"
-    return f"{name} is a text, but cannot be converted, because {why}", f"""Give it as JSON: -e '{{"{name}": VALUE}}'"""
+    return f"{name} is a text that roles would misread, and cannot be converted, because {why}", "Write true or false"

@@ -4,7 +4,7 @@
     server: "https://127.0.0.1:{{ cluster_topology.api.port }}"
     pki_directory: "{{ addons_pki_directory }}"
     pki_passphrase: "{{ addons_pki_passphrase }}"
-    objects: "{{ addons_objects }}"
+    objects: "{{ addons_objects | quorate.kubernetes.as_list }}"
     text: "{{ addons_text }}"
     record: objects
 

@@ -1,7 +1,7 @@
 ---
 - name: "Install what the host lacks: {{ artifacts_state }}"
   quorate.kubernetes.artifacts:
-    packages: "{{ artifacts_extra | quorate.kubernetes.artifact_packages }}"
+    packages: "{{ artifacts_extra | quorate.kubernetes.as_mapping | quorate.kubernetes.artifact_packages }}"
     kinds: "{{ cluster_topology.hosts[inventory_hostname].kinds }}"
     versions: "{{ cluster_topology.versions }}"
     destination: "{{ cluster_topology.binaries.kubernetes | dirname | dirname }}"
@@ -13,8 +13,8 @@
     delivery: "{{ artifacts_delivery }}"
     lock_file: "{{ artifacts_lock_file }}"
     digests: "{{ __artifacts_digests }}"
-    accept_unpinned: "{{ artifacts_accept_unpinned }}"
-    refusals: "{{ artifacts_refusals | default(omit, true) }}"
+    accept_unpinned: "{{ artifacts_accept_unpinned | quorate.kubernetes.as_list }}"
+    refusals: "{{ artifacts_refusals | quorate.kubernetes.as_list | default(omit, true) }}"
     state: "{{ artifacts_state }}"
     group: "{{ __artifacts_group | default('host_lacks_artifacts') if artifacts_state == 'fetched' else '' }}"
   register: __artifacts_result

@@ -1,7 +1,9 @@
 ---
 - name: Observe the host
   quorate.kubernetes.host_facts:
-    commands: "{{ (['conntrack', 'haproxy', 'ipset', 'iptables', 'mount', 'nft', 'openssl'] + (node_packages | default({}) | list)) | unique }}"
+    commands: >-
+      {{ (['conntrack', 'haproxy', 'ipset', 'iptables', 'mount', 'nft', 'openssl']
+      + (node_packages | default({}) | quorate.kubernetes.as_mapping | list)) | unique }}
     features: "{{ cluster_topology.hosts[inventory_hostname].requirements.features }}"
     modules: "{{ cluster_topology.hosts[inventory_hostname].expects.modules }}"
     programs_directory: "{{ cluster_topology.binaries.kubernetes | dirname | dirname }}"

@@ -3,7 +3,8 @@ __flannel_self: "{{ cluster_topology.hosts[inventory_hostname] }}"
 
 # It is the same for all nodes.
 flannel_configuration: >-
-  {{ {'Network': cluster_topology.networks.pods, 'Backend': flannel_backend} | quorate.kubernetes.merge_settings(flannel_network) }}
+  {{ {'Network': cluster_topology.networks.pods, 'Backend': flannel_backend | quorate.kubernetes.as_mapping}
+  | quorate.kubernetes.merge_settings(flannel_network) }}
 
 # Users of etcd and their roles. Each node has its own user, so that the user of a compromised host can be deleted.
 __flannel_etcd_users: "{{ {'root': ['root'], 'kube-apiserver': ['root']} | combine(__flannel_node_users) }}"
@@ -79,7 +80,7 @@ flannel_components:
 
 __flannel_cni_files:
   - path: /etc/cni/net.d/10-flannel.conflist
-    content: "{{ flannel_cni_config | to_nice_json }}"
+    content: "{{ flannel_cni_config | quorate.kubernetes.as_mapping | to_nice_json }}"
     mode: "0600"
     # containerd reads it again for each new pod.
     restart: false

@@ -1,5 +1,5 @@
 ---
-__heal_directory: "{{ hostvars[cluster_topology.hosts | first].inventory_dir }}"
+__heal_directory: "{{ cluster_topology.directory }}"
 __heal_patient: "{{ heal_mode != 'at_once' }}"
 
 __heal_views: >-
@@ -17,5 +17,7 @@ __heal_outcome:
   check_mode: "{{ ansible_check_mode }}"
 
 # The command of the watcher, with this inventory.
-__heal_command: "{{ __heal_inventories + ['--extra-vars=heal_mode=patient'] + heal_watcher_arguments + ['quorate.kubernetes.heal'] }}"
+__heal_command: >-
+  {{ __heal_inventories + ['--extra-vars=heal_mode=patient']
+  + heal_watcher_arguments | quorate.kubernetes.as_list + ['quorate.kubernetes.heal'] }}
 __heal_inventories: "{{ ansible_inventory_sources | map('regex_replace', '^', '--inventory=') | list }}"

@@ -118,7 +118,9 @@ __log_shipper_exporters:
     sending_queue: "{{ __log_shipper_queue }}"
 
 __log_shipper_secrets:
-  exporters: "{{ {__log_shipper_exporter: {'tls': log_shipper_tls} | combine({} if __log_shipper_syslog else {'headers': log_shipper_headers})} }}"
+  exporters: >-
+    {{ {__log_shipper_exporter: {'tls': log_shipper_tls | quorate.kubernetes.as_mapping}
+    | combine({} if __log_shipper_syslog else {'headers': log_shipper_headers | quorate.kubernetes.as_mapping})} }}
 
 # The syslog exporter takes the parts of a message from these attributes.
 __log_shipper_syslog_operators:

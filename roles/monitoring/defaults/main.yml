@@ -9,8 +9,8 @@ monitoring_proxy_config_template: metrics-proxy.cfg.j2
 monitoring_host_metrics_unit_template: host-metrics.service.j2
 
 # Folder on the control node for the files of the playbook monitoring. By default in the folder of the inventory.
-monitoring_directory: "{{ hostvars[cluster_topology.hosts | first].inventory_dir }}/monitoring"
+monitoring_directory: "{{ cluster_topology.directory }}/monitoring"
 
 # Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
-monitoring_pki_directory: "{{ pki_directory | default(hostvars[cluster_topology.hosts | first].inventory_dir ~ '/pki') }}"
+monitoring_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 monitoring_pki_passphrase: "{{ pki_passphrase | default('') }}"

@@ -17,28 +17,29 @@ __node_kinds: "{{ cluster_topology.hosts[inventory_hostname].kinds }}"
 __node_lacks: >-
   {{ cluster_topology | quorate.kubernetes.host_preparation(host=inventory_hostname, observation=ansible_facts.host_observation, **__node_needs) }}
 __node_needs:
-  packages: "{{ node_packages }}"
-  networks: "{{ node_firewall_networks }}"
+  packages: "{{ node_packages | quorate.kubernetes.as_mapping }}"
+  networks: "{{ node_firewall_networks and node_firewall_networks | quorate.kubernetes.as_list }}"
 
 node_components: >-
-  {{ (__node_module_components if ansible_facts.host_observation.kernel.modules and node_modules else []) + __node_setting_components }}
+  {{ (__node_module_components if ansible_facts.host_observation.kernel.modules and node_modules | quorate.kubernetes.as_list else [])
+  + __node_setting_components }}
 
 # They have no definition in a role. See "Add a component" in docs/architecture.md.
 node_standalone_components: >-
-  {{ __node_kinds | quorate.kubernetes.standalone_components(ansible_facts.host_observation.components, node_unit_templates) }}
+  {{ __node_kinds | quorate.kubernetes.standalone_components(ansible_facts.host_observation.components, node_unit_templates | quorate.kubernetes.as_mapping) }}
 
 # Only where the kernel loads modules at all.
 __node_module_components:
   - name: systemd-modules-load
     files:
       - path: /etc/modules-load.d/90-kubernetes.conf
-        content: "{{ node_modules | join('\n') }}\n"
+        content: "{{ node_modules | quorate.kubernetes.as_list | join('\n') }}\n"
     ready:
-      paths: "{{ node_features | select('match', '/') }}"
+      paths: "{{ node_features | quorate.kubernetes.as_list | select('match', '/') }}"
 
 __node_setting_components:
   - name: systemd-sysctl
-    files: "{{ [__node_sysctl_file] + ([__node_journald_file] if node_journald_config else []) }}"
+    files: "{{ [__node_sysctl_file] + ([__node_journald_file] if node_journald_config | quorate.kubernetes.as_mapping else []) }}"
     watch:
       - /etc/modules-load.d/90-kubernetes.conf
   - name: kubernetes-swap-off
@@ -53,5 +54,5 @@ __node_sysctl_file:
 # journald has no component of its own, because a node would restart it when the component is new.
 __node_journald_file:
   path: /etc/systemd/journald.conf.d/90-kubernetes.conf
-  content: "[Journal]\n{{ node_journald_config | dictsort | map('join', '=') | join('\n') }}\n"
+  content: "[Journal]\n{{ node_journald_config | quorate.kubernetes.as_mapping | dictsort | map('join', '=') | join('\n') }}\n"
   restart: false

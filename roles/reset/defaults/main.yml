@@ -20,9 +20,9 @@ reset_grace_period: 10
 
 # Folders with the data of pods. All mounts in them are unmounted, then they are deleted.
 reset_runtime_directories:
-  - "{{ (workers_kubelet_flags | default({}))['root-dir'] | default('/var/lib/kubelet') }}"
-  - "{{ (container_runtime_config | default({})).root | default('/var/lib/containerd') }}"
-  - "{{ (container_runtime_config | default({})).state | default('/run/containerd') }}"
+  - "{{ (workers_kubelet_flags | default({}) | quorate.kubernetes.as_mapping)['root-dir'] | default('/var/lib/kubelet') }}"
+  - "{{ (container_runtime_config | default({}) | quorate.kubernetes.as_mapping).root | default('/var/lib/containerd') }}"
+  - "{{ (container_runtime_config | default({}) | quorate.kubernetes.as_mapping).state | default('/run/containerd') }}"
   - /run/flannel
   - /run/nri
   - /var/lib/cni

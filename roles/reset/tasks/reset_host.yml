@@ -10,7 +10,7 @@
   quorate.kubernetes.host_reset:
     delete_data: "{{ reset_delete_data }}"
     grace_period: "{{ reset_grace_period }}"
-    runtime_directories: "{{ reset_runtime_directories }}"
+    runtime_directories: "{{ reset_runtime_directories | quorate.kubernetes.as_list }}"
   register: reset_result
 
 - name: Report where data was backed up

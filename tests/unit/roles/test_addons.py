@@ -13,6 +13,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
+from tests.templating import templar_with
 
 ROLES = Path(__file__).resolve().parents[3] / "roles"
 CA = "-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n"
@@ -35,7 +36,7 @@ def templar(*, masters: int = 3, **settings: Any) -> Templar:
         "ansible_facts": {"pki_authorities": {"kubernetes": {"trusted": CA, "chain_digest": "0123"}}},
         **settings,
     }
-    return Templar(loader=DataLoader(), variables=variables)
+    return templar_with(variables)
 
 
 def objects(template: str, **settings: Any) -> dict[str, list[dict[str, Any]]]:

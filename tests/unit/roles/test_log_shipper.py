@@ -9,6 +9,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
 from tests.cluster import logs
+from tests.templating import templar_with
 
 OTLP = "https://logs.example.com:4318"
 
@@ -84,7 +85,7 @@ def test_audit_log_is_read_where_the_api_server_writes_it() -> None:
 )
 def test_credentials_are_only_in_the_secret_file(settings: dict[str, Any], expected: dict[str, Any]) -> None:
     variables = logs.role_variables(["node"], **{"log_shipper_endpoint": OTLP, **settings})
-    templar = Templar(loader=DataLoader(), variables=variables)
+    templar = templar_with(variables)
     assert templar.template(variables["__log_shipper_secrets"]) == {"exporters": expected}
     assert "PEM" not in str(templar.template(variables["__log_shipper_config"]))
     config, secrets = DataLoader().load_from_file(str(logs.ROLE / "vars/main.yml"))["__log_shipper_components"][0]["files"]

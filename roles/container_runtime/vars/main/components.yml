@@ -15,9 +15,9 @@ __container_runtime_other: "{{ __container_runtime_crio if container_runtime_nam
 
 __container_runtime_common: "{{ container_runtime_name | quorate.kubernetes.container_runtime(**__container_runtime_options) }}"
 __container_runtime_options:
-  registries: "{{ container_runtime_registries }}"
-  proxy: "{{ container_runtime_proxy }}"
-  classes: "{{ container_runtime_classes }}"
+  registries: "{{ container_runtime_registries | quorate.kubernetes.as_mapping }}"
+  proxy: "{{ container_runtime_proxy | quorate.kubernetes.as_mapping }}"
+  classes: "{{ container_runtime_classes | quorate.kubernetes.as_mapping }}"
 
 __container_runtime_image_source: >-
   {{ artifacts_images | default('archives' if artifacts_source | default('official') == 'directory' else 'registry') }}
@@ -30,10 +30,12 @@ __container_runtime_import: "{{ __container_runtime_docker_import if container_r
 __container_runtime_docker_import: "{{ cluster_topology.binaries.docker }}/docker --host unix:///run/docker.sock load --input"
 __container_runtime_ctr_import: "{{ cluster_topology.binaries.containerd }}/ctr --namespace k8s.io images import --local"
 
-__container_runtime_images: "{{ [__container_runtime_importer if container_runtime_archives else {'name': 'container-images', 'state': 'absent'}] }}"
+__container_runtime_images: >-
+  {{ [__container_runtime_importer if container_runtime_archives | quorate.kubernetes.as_list
+  else {'name': 'container-images', 'state': 'absent'}] }}
 __container_runtime_importer:
   name: container-images
   unit_template: "{{ container_runtime_images_unit_template }}"
-  watch: "{{ container_runtime_archives }}"
+  watch: "{{ container_runtime_archives | quorate.kubernetes.as_list }}"
   ready:
     timeout: 600  # a slow processor or SD card needs minutes

@@ -40,7 +40,7 @@ __masters_components:
         mode: "0600"
         owner: kube-apiserver
       - path: /etc/kubernetes/kube-apiserver/audit-policy.yaml
-        content: "{{ masters_audit_policy | to_nice_yaml(indent=2) }}"
+        content: "{{ masters_audit_policy | quorate.kubernetes.as_mapping | to_nice_yaml(indent=2) }}"
         mode: "0600"
         owner: kube-apiserver
       - path: /etc/kubernetes/kube-apiserver/authentication.yaml

@@ -26,7 +26,7 @@ __masters_api_server_flags:
   authorization-config: /etc/kubernetes/kube-apiserver/authorization.yaml
   bind-address: 0.0.0.0
   client-ca-file: /etc/kubernetes/pki/ca.crt
-  enable-admission-plugins: "{{ (__masters_admission_plugins + masters_admission_plugins) | unique }}"
+  enable-admission-plugins: "{{ (__masters_admission_plugins + masters_admission_plugins | quorate.kubernetes.as_list) | unique }}"
   encryption-provider-config: /etc/kubernetes/kube-apiserver/encryption.yaml
   encryption-provider-config-automatic-reload: true
   etcd-cafile: /etc/kubernetes/pki/etcd-ca.crt
@@ -70,7 +70,7 @@ __masters_controller_manager_flags:
   client-ca-file: /etc/kubernetes/pki/ca.crt
   cluster-cidr: "{{ cluster_topology.networks.pods }}"
   cluster-name: "{{ cluster_topology.name }}"
-  controllers: "{{ masters_controllers }}"
+  controllers: "{{ masters_controllers | quorate.kubernetes.as_list }}"
   kubeconfig: /etc/kubernetes/kube-controller-manager/kubeconfig
   leader-elect: true
   leader-elect-lease-duration: "{{ __masters_lease.duration }}"

@@ -20,7 +20,7 @@ __masters_admission_plugin_config:
       audit: restricted
       warn: restricted
     exemptions:
-      namespaces: "{{ masters_pod_security_exempt_namespaces | unique }}"
+      namespaces: "{{ masters_pod_security_exempt_namespaces | quorate.kubernetes.as_list | unique }}"
   EventRateLimit:
     apiVersion: eventratelimit.admission.k8s.io/v1alpha1
     kind: Configuration
@@ -103,7 +103,7 @@ __masters_encryption_config:
   apiVersion: apiserver.config.k8s.io/v1
   kind: EncryptionConfiguration
   resources: "{{ __masters_encrypted | quorate.kubernetes.encryption_resources(providers=__masters_encryption_providers) }}"
-__masters_encrypted: "{{ masters_encrypted_resources if masters_encryption | bool else [] }}"
+__masters_encrypted: "{{ masters_encrypted_resources | quorate.kubernetes.as_list if masters_encryption | bool else [] }}"
 __masters_encryption_providers:
   - secretbox:
       keys: "{{ lookup('quorate.kubernetes.pki_secret', 'encryption_keys', **__masters_store) }}"

@@ -3,7 +3,7 @@
 __pki_kubeconfigs:
   - path: "{{ pki_admin_kubeconfig }}"
     name: "{{ pki_admin_name }}"
-    groups: "{{ pki_admin_groups }}"
+    groups: "{{ pki_admin_groups | quorate.kubernetes.as_list }}"
   - path: "{{ pki_break_glass_kubeconfig }}"
     name: break-glass
     groups: [system:masters]

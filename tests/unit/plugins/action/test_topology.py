@@ -521,6 +521,12 @@ def test_roles_get_the_text_of_an_ini_file_converted(playbook: Playbook, tmp_pat
     assert [text in other for text in ("--event-ttl=90m", "--x=kubernetes", "--v=", "AlwaysPullImages")] == [True, True, False, False]
 
 
+def test_roles_read_the_text_of_extra_variables(playbook: Playbook) -> None:
+    run = playbook.run(GOOD, *(f"--extra-vars={name}='{value}'" for name, value in AS_TEXT.items()), playbook=RENDERED)
+    assert run.code == 0, run.output
+    assert_converted(run.topologies["m1"])
+
+
 def test_every_empty_variable_has_its_default_in_the_roles(playbook: Playbook) -> None:
     known = _expressions.known()
     set_by_playbooks = ("artifacts_state", "pki_renew_before_days", "upgrade_minor")

@@ -36,12 +36,17 @@ def store(tmp_path: Path) -> _authority.AuthorityStore:
 def find(store: _authority.AuthorityStore, **files: str) -> _denials.Denials:
     hostvars = {
         name: {
-            "inventory_dir": str(Path(store.directory).parent),
             "host_observation": {"run": "7", "contents": {_authorization.PATH: files.get(name)}},
         }
         for name in ("m1", "m2", "w1")
     }
-    return _denials.find({"cluster_topology": {"run": "7", "masters": ["m1", "m2"], "expelled": {}}, "hostvars": hostvars}, store)
+    return _denials.find(
+        {
+            "cluster_topology": {"run": "7", "masters": ["m1", "m2"], "expelled": {}, "directory": str(Path(store.directory).parent)},
+            "hostvars": hostvars,
+        },
+        store,
+    )
 
 
 @pytest.mark.parametrize(
