@@ -2,8 +2,8 @@
 release_summary: |
   The first release. It builds and operates highly available Kubernetes clusters from plain binaries and systemd units.
 
-  Its playbooks build, upgrade, reboot, back up, restore and reset a cluster,
-  report its health, and test it with pods. They add, remove and expel hosts, replace dead
+  Its playbooks build, upgrade, reboot, back up, restore and reset a cluster, report its health, and test it with pods.
+  They add, remove and expel hosts, replace dead
   members of etcd, renew certificates, and rotate CAs and keys. Nodes run containerd, CRI-O or Docker, with flannel. Metrics and logs are optional.
 
   It works with ansible-core 2.18 to 2.22, and needs no ``ansible.cfg``.
@@ -20,6 +20,9 @@ breaking_changes:
   - pki - ``pki_passphrase`` needs at least 16 characters.
   - artifacts - a download needs a digest in the collection or in the lock file, unless ``artifacts_accept_unpinned`` names its package.
   - pki - a folder ``pki`` of another cluster, or from before a rotation, is refused. To lift the denial of an expelled host, set its end to now.
+  - >-
+    all playbooks - a run refuses inventory files that Ansible has read only in part or not at all, settings of other installers, and flags that contradict
+    those of the collection. Hosts that come from no inventory file need an absolute ``pki_directory``.
   - rotate_ca - ``rotate_accept_clients`` is called ``rotate_ignore_outdated_clients``.
   - container_runtime - the runtime also looks for plugins in ``/opt/cni/bin``. The next ``site`` restarts it on one node after the other. Pods keep running.
   - roles - only ``cluster`` runs alone. The others fail and name the playbook to run.

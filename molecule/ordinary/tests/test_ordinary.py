@@ -39,10 +39,10 @@ def company(inventory, addresses, tmp_path_factory):
     (own / "host_vars").mkdir()
     (own / f"host_vars/{M2}.yml").write_text("ansible_user: admin\n")
     (own / "hosts.ini").write_text(HOSTS)
-    rule = ["OUTPUT", "--table=nat", f"--destination={PUBLIC}", "--jump=DNAT", f"--to-destination={addresses['m1']}"]
-    subprocess.run(["iptables", "--insert", *rule], check=True)
+    rule = ["OUTPUT", "-d", PUBLIC, "-j", "DNAT", "--to-destination", addresses["m1"]]
+    subprocess.run(["iptables", "-t", "nat", "-I", *rule], check=True)
     yield own
-    subprocess.run(["iptables", "--delete", *rule], check=True)
+    subprocess.run(["iptables", "-t", "nat", "-D", *rule], check=True)
     # The search for secrets takes the keys from the folder of the scenario.
     shutil.copytree(own / "pki", inventory / "pki")
 

@@ -9,6 +9,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _label_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
@@ -234,8 +235,11 @@ def _seconds(duration: str) -> float:
 def _node(host: _Host) -> Findings:
     flags = host.flags(KUBELET)
     name = flags.get("hostname-override")
-    if name and name.lower() != str(host.given("node_name") or host.name).lower():
-        yield f"hostname-override in {KUBELET} differs from the name in the certificate of the node", "Remove the flag, and set node_name"
+    if name and name.lower() != node_name(host.name):
+        yield (
+            f"hostname-override in {KUBELET} differs from the name in the certificate of the node",
+            "Remove the flag. A node is named after its host in the inventory",
+        )
     for label in filter(None, flags.get("node-labels", "").split(",")):
         if not _label_checks.kubelet_may_set(key := label.partition("=")[0]):
             yield f"node-labels in {KUBELET} has {show(key)}, but kubelet does not start with this label", "Move the label to node_labels"

@@ -56,7 +56,6 @@ VARIABLES = _by_name(
         "masters_authentication_config": "kube_oidc_url",
         "masters_controller_manager_flags": "kube_kubeadm_controller_extra_args",
         "masters_scheduler_flags": "kube_kubeadm_scheduler_extra_args",
-        "node_name": "k8s_nodename kube_override_hostname",
         "workers_kube_proxy_mode": "PROXY_MODE kube_proxy_mode",
         "workers_kubelet_config": "MAX_PODS kubelet_config_extra_args kubelet_max_pods",
         "workers_kubelet_flags": "extra_agent_args kubelet_custom_flags kubelet_extra_args",

@@ -43,7 +43,7 @@ def inventory(variables: dict[str, Any]) -> Inventory:
         ({CONTROLLERS: {"leader-elect-lease-duration": "15s"}}, "renew deadline"),
         ({SCHEDULER: {"secure-port": 0}}, "10259"),
         ({"masters_scheduler_config": {"leaderElection": {"renewDeadline": "1m"}}}, "renew deadline"),
-        ({KUBELET: {"hostname-override": "other"}}, "node_name"),
+        ({KUBELET: {"hostname-override": "other"}}, "named after its host"),
         ({KUBELET: {"node-labels": {"node-role.kubernetes.io/edge": ""}}}, "Move the label to node_labels"),
         ({"workers_kubelet_config": {"healthzPort": 0}}, "10248"),
         ({"workers_kubelet_config": {"clusterDomain": "k8s.local"}}, "set cluster_domain"),
