@@ -122,3 +122,9 @@ def add_to_groups(action: Any, host: str, *, groups: Sequence[str], variables: M
         return {}
     # Without C(refresh), Ansible adds the host to the groups again after C(meta: refresh_inventory).
     return {"add_host": {"host_name": host, "groups": [*groups], "host_vars": dict(variables)}, "refresh": True}
+
+
+def trusted(text: str) -> str:
+    """A text of the collection that a templar evaluates. ansible-core 2.18 evaluates every text."""
+    marked: str = getattr(template, "trust_as_template", str)(text)
+    return marked

@@ -12,7 +12,6 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from ansible import template
 from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
@@ -65,7 +64,7 @@ def _trusted(value: Any) -> Any:
     if isinstance(value, list):
         return [_trusted(item) for item in value]
     # ansible-core before 2.19 trusts every string.
-    return getattr(template, "trust_as_template", str)(value) if isinstance(value, str) else value
+    return _ansible.trusted(value) if isinstance(value, str) else value
 
 
 def is_plain(value: Any) -> bool:

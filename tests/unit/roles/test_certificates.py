@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+import string
 import time
 from collections.abc import Callable, Mapping
 from pathlib import Path
@@ -160,14 +161,28 @@ def _inserted(source: random.Random, name: str, text: str) -> str:
 
 
 @pytest.mark.parametrize("malformation", MALFORMATIONS)
-def test_malformed_host_name_is_one_error(malformation: str) -> None:
-    """The run is refused before a certificate is made."""
+def test_malformed_host_name_is_converted_or_one_error(malformation: str) -> None:
+    """The run is refused before a certificate is made, unless the name has a form that a certificate accepts."""
     source = randomness(malformation)
     for _number in range(50):
         name = MALFORMATIONS[malformation](source, random_name(source))
-        [problem] = _topology.problems(inventory({"masters": ["first"], "workers": [name]}))
-        assert problem.hosts == (name,)
-        assert "certificates" in problem.what
+        cluster = inventory({"masters": ["first"], "workers": [name]})
+        problems = list(_topology.problems(cluster))
+        if name[0].isalnum() and ".." not in name and set(name) <= set(string.ascii_letters + string.digits + "._-") and len(name) <= 253:
+            node = _topology.topology(cluster).hosts[name].name
+            entry = {
+                "path": "/etc/x.crt",
+                "authority": "etcd",
+                "common_name": f"system:flannel:{node}",
+                "usages": ["server"],
+                "dns": [node],
+            }
+            assert problems == []
+            assert _model.parse([entry], [])
+        else:
+            [problem] = problems
+            assert problem.hosts == (name,)
+            assert "certificates" in problem.what
 
 
 @pytest.mark.parametrize("malformation", [name for name in MALFORMATIONS if name not in ("upper case", "address")])

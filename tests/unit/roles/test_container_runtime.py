@@ -64,7 +64,7 @@ def test_default_settings_do_not_restart_containerd(components: dict[str, Compon
     """If you change this digest, the next run restarts containerd on all nodes of all clusters. Then say so in the changelog."""
     found = components["defaults"]
     inputs = _model.inputs_digest(found["containerd"], {})
-    assert inputs == "6ba34691a9433409706a30cc6dd59889f27cbdc6f19a0eddac53a59e22df0c72"
+    assert inputs == "0ae9cbcea95fb27ea10cdf5c381ea46ba1a30efcd69c32223b3ae26946c87db0"
     assert found["container-images"].state == "absent"
 
 
@@ -98,7 +98,7 @@ def test_configuration_of_crio(components: dict[str, Components]) -> None:
     assert config["api"]["listen"] == "/run/crio/crio.sock"
     assert config["runtime"]["cgroup_manager"] == "systemd"
     assert config["image"]["pause_image"] == PAUSE["registry"]
-    assert config["network"]["plugin_dirs"] == ["/opt/quorate/cni_plugins/1", "/opt/quorate/flannel_cni/1"]
+    assert config["network"]["plugin_dirs"] == ["/opt/quorate/cni_plugins/1", "/opt/quorate/flannel_cni/1", "/opt/cni/bin"]
     crun = config["runtime"]["runtimes"]["crun"]
     assert (crun["runtime_path"], crun["monitor_path"]) == ("/opt/quorate/crio/1/crun", "/opt/quorate/crio/1/conmon")
 

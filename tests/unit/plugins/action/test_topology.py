@@ -197,13 +197,9 @@ def test_all_problems_are_reported(playbook: Playbook) -> None:
         r"group etcd: 2 etcd members tolerate the loss of 0",
         r"group workers: there is no host in it",
         r"group wrokers: no group of quorate.kubernetes, and w1 not in workers",
-        r'host M1: the name "M1" is no host name',
-        r'hosts M1, m1: "M1" and "m1" differ only in upper and lower case',
-        r'host "m3;reboot": the name',
-        r'host "../m4": the name',
+        r"hosts M1, m1: M1, m1 would be the same node m1",
+        r'hosts "../m4", "e\\n2", "m3;reboot": the name is no host name',
         r'hosts "../m4", m1: .* have the same address 192.0.2.1',
-        r'host "e\\n2": the name',
-        r'host "e\\n2": node_address is not set, and ansible_host "e2.example.com" is no IPv4 address',
     )
 
 

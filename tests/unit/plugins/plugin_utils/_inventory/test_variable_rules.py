@@ -15,6 +15,7 @@ TIMEOUTS = (
     "masters_ready_timeout",
     "reboot_timeout",
     "remove_drain_timeout",
+    "smoke_test_timeout",
     "workers_drain_timeout",
     "workers_ready_timeout",
 )
@@ -115,6 +116,7 @@ CASES: dict[str, tuple[list[Any], list[Any]]] = {
     "pki_user": (["", "anna", "anna@example.com"], ["../anna", "a b", ".anna", "a" * 65]),
     "pki_user_days": ([1, 365], [0, 36501]),
     "rotate_token_seconds": ([0, 3700], [-1]),
+    "smoke_test_sample": ([2, 10], [1, 0]),
     "status_backup_days": ([1, 7], [0, -1]),
     "status_wait": ([0, 300, WEEK], [-1]),
     "reset_grace_period": ([0, 10, WEEK], [-1, WEEK + 1]),
