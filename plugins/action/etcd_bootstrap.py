@@ -36,6 +36,8 @@ def decisions(
 
 
 def _seen(observed: Mapping[str, Any], data: str) -> _bootstrap_plan.Observation:
+    # While the data of one member after the other is moved, each has a directory of its own.
+    data = data if data in observed["probes"] else next(path for path in observed["probes"] if path.endswith("/wal"))
     bootstrap = _bootstrap_plan.parse_bootstrap((observed["contents"] or {}).get(BOOTSTRAP) or "")
     component = observed["components"].get("etcd") or {}
     unit, directories = component.get("unit") or {}, tuple(component.get("directories") or ())

@@ -162,7 +162,7 @@ def test_site_restores_what_status_reports(play, company, hosts, outside):
     run_command(hosts["m1"], "sysctl -w net.ipv4.ip_forward=0")
     run_command(hosts["m2"], "ip link set flannel.1 down && ip link set flannel.1 up")
     run_command(hosts["m3"], "ctr -n k8s.io images remove $(ctr -n k8s.io images list -q | grep coredns) && rm /opt/cni/bin/bridge")
-    assert outside.request("DELETE", f"/api/v1/nodes/{WORKER}").status == 200
+    assert outside.request(f"/api/v1/nodes/{WORKER}", method="DELETE").status == 200
     found = "\n".join(findings(play, company))
     for expected in (
         f"broken network: pods on {M1} are cut off: net.ipv4.ip_forward is 0",
@@ -179,10 +179,10 @@ def test_site_restores_what_status_reports(play, company, hosts, outside):
 
 def test_node_with_another_subnet_is_repaired(play, company, hosts, outside):
     def subnet():
-        return outside.request("GET", f"/api/v1/nodes/{WORKER}").data.get("spec", {}).get("podCIDR")
+        return outside.request(f"/api/v1/nodes/{WORKER}").data.get("spec", {}).get("podCIDR")
 
     before = subnet()
-    assert outside.request("DELETE", f"/api/v1/nodes/{WORKER}").status == 200
+    assert outside.request(f"/api/v1/nodes/{WORKER}", method="DELETE").status == 200
     run_command(hosts["w1"], "systemctl restart kubelet")
     assert wait_until("the node has a subnet", subnet, within=60) != before
     assert f"broken network: pods on {W1} are cut off: its subnet has changed from {before} to {subnet()}" in findings(play, company)

@@ -15,13 +15,13 @@ argument_specs:
       etcd_data_directory:
         description:
           - Folder of the data.
-          - It must be the same on all members, and cannot be changed while members run.
+          - To change it, move the data of one member after the other, as docs/howto/maintain-etcd.md describes.
         type: path
         default: /var/lib/etcd
       etcd_log_directory:
         description:
           - Folder of the write-ahead log, for example the mount point of a faster disk. Only etcd may use it. By default the log is with the data.
-          - It must be the same on all members, and cannot be changed while members run.
+          - To change it, move the data of one member after the other, as docs/howto/maintain-etcd.md describes.
           - A snapshot can be restored only if it is empty.
         type: str
         default: ''
