@@ -11,12 +11,13 @@ import os
 import re
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _network
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _network, _units
 
 SUBNET_FILE = "/run/flannel/subnet.env"
 NODE_SETTINGS = "/etc/kubernetes/flanneld/net-conf.json"
 """Only nodes that get their subnet from their Node have this file."""
 
+SERVICE = "flanneld.service"
 BRIDGE = "cni0"
 TUNNEL = re.compile(r"flannel\.\d+")
 
@@ -112,5 +113,9 @@ def _has_other_ends(name: str) -> bool:
 def remove_damaged_tunnels() -> None:
     """Let the next start of flanneld set its interface up from nothing, without entries of former nodes."""
     for name in filter(_loss_of_tunnel, _tunnels()):
+        # A running flanneld would create the interface again. It keeps no state, so it need not end in order.
+        _units.systemctl("stop", "--no-block", SERVICE)
+        _host.run(["systemctl", "kill", "--signal=KILL", SERVICE], check=False)
+        _units.systemctl("stop", SERVICE)
         with contextlib.suppress(_host.HostError):
             _host.run(["ip", "link", "delete", name])

@@ -16,14 +16,6 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 
-try:
-    from ansible.template import trust_as_template
-except ImportError:  # ansible-core before 2.19 trusts every string
-
-    def trust_as_template(value: str) -> str:
-        return value
-
-
 PRIVATE_KEY = "PRIVATE KEY-----"
 
 ROLES = Path(__file__).parents[3] / "roles"
@@ -74,7 +66,7 @@ class Templates:
             raise AnsibleActionFail(
                 f"{path} contains a private key, so it is not sent to a host as a template. Correct the variable that names it."
             )
-        text = trust_as_template(content)
+        text = _ansible.trusted(content)
         try:
             return str(templar.template(text, escape_backslashes=False))
         except AnsibleError as error:
