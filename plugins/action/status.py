@@ -96,7 +96,9 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
         now=now,
         topology=topology,
         hosts={
-            name: _status_model.host(one.get("status_host"), login=login(name, one), wanted=topology["hosts"][name])
+            name: _status_model.host(
+                one.get("status_host"), login=login(name, one), wanted=topology["hosts"][name], programs=topology["binaries"].values()
+            )
             for name, one in variables.items()
         },
         api=_status_model.api(cluster, hosts={host["name"]: name for name, host in topology["hosts"].items()}),

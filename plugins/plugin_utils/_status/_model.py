@@ -13,10 +13,11 @@ import dataclasses
 import datetime
 import math
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _problem
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_FOLDER
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _system_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair, _x509
@@ -265,8 +266,11 @@ def observation_of(result: Any) -> Mapping[str, Any]:
     return _mapping(_mapping(_mapping(result).get("ansible_facts")).get("host_observation"))
 
 
-def host(result: Any, *, login: str, wanted: Mapping[str, Any]) -> Host:
-    """Convert the registered result of host_facts, whose observation HostAction has validated. C(wanted) is the host in the topology."""
+def host(result: Any, *, login: str, wanted: Mapping[str, Any], programs: Collection[str] = ()) -> Host:
+    """Convert the registered result of host_facts, whose observation HostAction has validated.
+
+    C(wanted) is the host in the topology, and C(programs) are the folders of the wanted versions. Users may delete those of former versions.
+    """
     result = _mapping(result)
     observation = observation_of(result)
     if not observation:
@@ -284,19 +288,19 @@ def host(result: Any, *, login: str, wanted: Mapping[str, Any]) -> Host:
         free=min([*observation["space"].values(), *([etcd["free"]] if etcd else [])], default=math.inf),
         snapshot=newest_snapshot([etcd.get("snapshot")]),
         drift=tuple((name_of(name), text(lost)) for name, one in observation["components"].items() for lost in one.get("drift", ())),
-        damage=tuple(map(text, _damage(observation))),
+        damage=tuple(map(text, _damage(observation, folders={*programs, CNI_FOLDER}))),
         subnet=text(network.get("subnet")),
         silent=tuple(map(text, network.get("silent", ()))),
         obstacles=tuple(_system_checks.obstacles(wanted, observation)) if network else (),
     )
 
 
-def _damage(observation: Mapping[str, Any]) -> Iterator[str]:
+def _damage(observation: Mapping[str, Any], *, folders: Collection[str]) -> Iterator[str]:
     for name, one in observation["components"].items():
         yield from (f"{path} {'was changed' if observation['files'].get(path) else 'is missing'}" for path in one.get("altered", ()))
         if one["unit"]["active"] == "active" and not one["unit"]["static"] and not one["unit"]["enabled"]:
             yield f"{name} is disabled, so it would not start at the next boot"
-    yield from (f"{path} is missing" for path in observation["missing_artifacts"])
+    yield from (f"{path} is missing" for path in observation["missing_artifacts"] if path.rpartition("/")[0] in folders)
 
 
 def _should_run(unit: Mapping[str, Any]) -> bool:

@@ -17,6 +17,7 @@ TOPOLOGY: dict[str, Any] = {
     "name": "production",
     "api": {"balanced": True},
     "versions": {},
+    "binaries": {},
     "hosts": {"m1": {"name": "m1", "kinds": ["etcd", "master", "node"], "zone": "", "requirements": {"clock_skew": 5}}},
     "in_use": ["m1"],
     "etcd": ["m1"],

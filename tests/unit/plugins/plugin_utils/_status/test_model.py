@@ -143,13 +143,13 @@ def test_what_was_taken_from_a_host() -> None:
         **observations.ordinary("192.0.2.1", cni={"path": "/etc/cni/net.d/05-other.conf", "types": ["bridge"]}),
         "components": {"flanneld": {"unit": unit, "altered": ["/etc/a", "/etc/b"], "drift": ["the interface\x1b is down"]}},
         "files": {"/etc/a": None, "/etc/b": {"digest": "1"}},
-        "missing_artifacts": ["/opt/c"],
+        "missing_artifacts": ["/opt/c", "/opt/former/c"],
         "pod_network": {"subnet": "10.244.1.0/24", "stale": "", "silent": ["10.244.2.0/24"]},
         "certificates": {},
         "reboot": None,
         "space": {},
     }
-    host = _model.host({"ansible_facts": {"host_observation": observed}}, login="w1", wanted={"address": "192.0.2.1"})
+    host = _model.host({"ansible_facts": {"host_observation": observed}}, login="w1", wanted={"address": "192.0.2.1"}, programs=["/opt"])
     assert (host.drift, host.subnet, host.silent) == ((("flanneld", "the interface is down"),), "10.244.1.0/24", ("10.244.2.0/24",))
     assert [one.split()[:3] for one in host.damage] == [
         ["/etc/a", "is", "missing"],
