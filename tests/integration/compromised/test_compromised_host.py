@@ -91,7 +91,10 @@ class ControlNode:
 
     def files(self) -> dict[str, str]:
         """Checksums of all files that no run may change."""
-        written = [self.inventory / name for name in ("pki", "status", ".status", "anna.kubeconfig")]
+        written = [
+            self.inventory / name
+            for name in ("pki", "status", ".status", ".snapshots/.cluster.json", "snapshots/.cluster.json", "anna.kubeconfig")
+        ]
         excluded = (*written, self.folder / "host", self.folder / "ansible")
         found = [path for path in self.folder.rglob("*") if path.is_file() and not any(path.is_relative_to(folder) for folder in excluded)]
         return {str(path): hashlib.sha256(path.read_bytes()).hexdigest() for path in found if not path.name.startswith(".quorate")}
