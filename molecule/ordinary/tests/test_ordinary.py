@@ -132,9 +132,7 @@ def test_addresses_stay_without_the_record(play, company):
 
 
 def test_swapped_machines_are_refused_by_every_playbook(play, company, addresses, tmp_path):
-    swapped = HOSTS.replace(f"{M3}\n", f"{M3} ansible_host={addresses['w1']}\n").replace(
-        f"{W1}\n", f"{W1} ansible_host={addresses['m3']}\n"
-    )
+    swapped = HOSTS.replace(f"{W1}\n", f"{W1} ansible_host={addresses['m3']}\n").replace(f"{M3}\n", f"{M3} ansible_host={W1}\n")
     run = play("reset", f"--limit={W1}", "--extra-vars=reset_confirmed=true", inventory=with_hosts(company, tmp_path, swapped))
     assert run.code, run.last_lines
     assert f"{W1}: This machine was built as {M3}" in run.flat_output, run.last_lines
