@@ -39,7 +39,7 @@ TYPES = {
     "list": "a list",
     "dict": "a mapping of names to values",
 }
-EXAMPLES = {"list": "[a, b]", "dict": "{a: 1, b: 2}"}
+SAMPLES = {"list": "[a, b]", "dict": "{a: 1, b: 2}"}
 
 
 class VariableError(Exception):
@@ -190,7 +190,7 @@ def coerce(value: Any, *, spec: Mapping[str, Any]) -> Any:
     if result is _UNFIT:
         shown = "(secret)" if spec.get("no_log") else show(value)
         hint = (
-            f", such as {EXAMPLES[wanted]}. With -e, quote a value that has spaces" if wanted in EXAMPLES and isinstance(value, str) else ""
+            f", such as {SAMPLES[wanted]}. With -e, quote a value that has spaces" if wanted in SAMPLES and isinstance(value, str) else ""
         )
         raise VariableError(f" is {shown}, but {TYPES[wanted]} is needed{hint}")
     choices = spec.get("choices") or ()
