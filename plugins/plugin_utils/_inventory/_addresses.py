@@ -36,7 +36,7 @@ Observation = Mapping[str, Any]
 
 
 def parse(text: str) -> dict[str, str]:
-    return {host: address for host, address in _record.parse(text, LINE, file=FILE, example="HOST has the address 192.0.2.11")}  # noqa: C416 - tuples of any length
+    return {row[0]: row[1] for row in _record.parse(text, LINE, file=FILE, example="HOST has the address 192.0.2.11")}
 
 
 def render(addresses: Mapping[str, str]) -> str:
