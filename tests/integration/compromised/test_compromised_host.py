@@ -194,7 +194,7 @@ def test_host_cannot_overwrite_files_with_a_snapshot(control: ControlNode) -> No
     assert "fatal: [m1]: FAILED!" in output
     assert "no digest at its end" in output
     assert victim.read_text() == "a former snapshot"
-    assert list((control.folder / "snapshots").iterdir()) == []
+    assert [path.name for path in (control.folder / "snapshots").iterdir()] == [".cluster.json"]
 
 
 def test_snapshots_are_not_saved_in_the_inventory(control: ControlNode) -> None:
