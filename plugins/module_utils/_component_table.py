@@ -213,7 +213,7 @@ PACKAGES = (
                 "https://github.com/containernetworking/plugins/releases/download/v{version}/cni-plugins-linux-{architecture}-v{version}.tgz.sha256"
             ),
         },
-        files={name: {"kinds": ["node"]} for name in ("bridge", "firewall", "host-local", "loopback", "portmap")},
+        files={name: {"kinds": ["node"], "link": True} for name in ("bridge", "firewall", "host-local", "loopback", "portmap")},
     ),
     # Upstream publishes no checksums for these files of the next two packages.
     # With etcd as its store, flannel before 0.28.9 misses new nodes after a compaction.
@@ -230,7 +230,7 @@ PACKAGES = (
         name="flannel_cni",
         version="1.9.1-flannel1",
         source={"url": "https://github.com/flannel-io/cni-plugin/releases/download/v{version}/flannel-{architecture}"},
-        files={"flannel": {"kinds": ["node"]}},
+        files={"flannel": {"kinds": ["node"], "link": True}},
     ),
     Package(name="pause", version="3.10", source={"image": True}, files={"pause.tar": {"kinds": ["node"]}}),
     Package(

@@ -65,7 +65,7 @@ options:
     default: /opt/quorate
   links:
     description:
-      - Directory on the host for links to the programs that users run. The plugins of CNI get links in C(/opt/cni/bin). No links are made if it is empty.
+      - Directory on the host for links to the programs that users run. Those to plugins of CNI are in C(/opt/cni/bin). No links are made if it is empty.
       - Existing files that this collection did not create are not replaced.
     type: str
     default: /usr/local/bin

@@ -38,7 +38,7 @@ class Artifact:
         url: official URL of the file, or of the archive that contains it; empty if there is none.
         member: path inside the archive; empty if the URL is that of the file itself.
         checksum: official URL of the SHA-256 of the download; empty if upstream publishes none.
-        linked: whether it is a command for users, and gets a symbolic link in a folder of PATH.
+        linked: whether it gets a symbolic link: a command in a folder of PATH, a plugin of CNI in CNI_FOLDER.
         official: whether the URL has upstream's own build. The collection ships digests only for these.
     """
 
@@ -228,9 +228,9 @@ def version_advice(unresolved: Iterable[Artifact], observed: Mapping[str, Any]) 
 
 
 def links(artifacts: Iterable[Artifact], folder: str) -> tuple[Link, ...]:
-    """Symbolic links for the commands, and for the plugins of CNI. Without a folder for the commands there are none."""
-    places = [(CNI_FOLDER if one.package in CNI_PACKAGES else folder if one.linked else "", one) for one in artifacts]
-    return tuple(Link(posixpath.join(place, one.file), one.path) for place, one in places if place and folder)
+    """Symbolic links for the commands, and for the plugins of CNI."""
+    linked = [one for one in artifacts if one.linked and folder]
+    return tuple(Link(posixpath.join(CNI_FOLDER if one.package in CNI_PACKAGES else folder, one.file), one.path) for one in linked)
 
 
 def is_foreign(state: str | None, destination: str) -> bool:

@@ -203,7 +203,7 @@ def test_only_linked_artifacts_get_a_link() -> None:
 
 
 def test_plugins_of_cni_get_a_link_where_addons_look() -> None:
-    plugin = dataclasses.replace(ETCD_FILE, package="cni_plugins", file="bridge")
+    plugin = dataclasses.replace(ETCD_FILE, package="cni_plugins", file="bridge", linked=True)
     assert _plan.links([plugin], "/usr/local/bin") == (Link("/opt/cni/bin/bridge", plugin.path),)
 
 
