@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import by_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _groups, _observation, _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness, _identity, _system_checks
@@ -55,7 +55,7 @@ def lines(findings: Mapping[Finding, list[str]], *, stops: bool) -> list[str]:
 
 def _with_host_names(cluster: Mapping[str, Any], topology: Mapping[str, Any]) -> dict[str, Any]:
     """The result of cluster_info, with the name in the inventory in place of that of each Node."""
-    hosts = {node_name(host): host for host in topology["hosts"]}
+    hosts = by_node_name(topology["hosts"])
     keys = {"nodes": "name", "blocked_pods": "node"}
     renamed = {
         part: [{**one, key: hosts.get(one[key], one[key])} for one in cluster[part]] for part, key in keys.items() if cluster.get(part)

@@ -15,6 +15,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import by_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _groups, _snapshots
@@ -23,7 +24,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _pl
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _model as _status_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _page, _report
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._findings import BROKEN, HEALTHY, WARNING
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import BROKEN, HEALTHY, WARNING
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "backup_days": {"type": "int", "default": 7},
@@ -101,7 +102,7 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
             )
             for name, one in variables.items()
         },
-        api=_status_model.api(cluster, hosts={host["name"]: name for name, host in topology["hosts"].items()}),
+        api=_status_model.api(cluster, hosts=by_node_name(topology["hosts"])),
         etcd=_status_model.etcd(cluster.get("etcd") or _registered(variables, "status_etcd")),
         authorities={name: issuer.not_after for name, issuer in issuers.items() if issuer},
         rotations=tuple(_rotation.unfinished(store)),

@@ -77,6 +77,11 @@ def node_name(host: str) -> str:
     return f"{labels[0][: NAME_LENGTH - 9]}-{hashlib.sha256(name.encode()).hexdigest()[:8]}"
 
 
+def by_node_name(hosts: Iterable[str]) -> dict[str, str]:
+    """Names of the inventory, each under the name of its Node."""
+    return {node_name(host): host for host in hosts}
+
+
 def host_name_problem(name: str) -> str:
     """Why a name of the inventory cannot be that of a host of the cluster; empty if it can."""
     if node_name(name) in ("localhost", "ip-127-0-0-1"):

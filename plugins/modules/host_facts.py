@@ -48,7 +48,8 @@ options:
     type: path
   probe_network:
     description:
-      - Whether a node connects to up to 16 other nodes through the tunnel of flannel. This takes 3 seconds if one does not answer.
+      - Whether a node connects to up to 16 other nodes through the tunnel of flannel, also from the network of some of its pods.
+      - This takes 3 seconds if one does not answer.
     type: bool
     default: false
   services:
@@ -207,10 +208,11 @@ ansible_facts:
         pod_network:
           description:
             - The C(subnet) of the node. C(stale) says why its pods need new addresses. Null if the host has no subnet.
-            - With O(probe_network), C(silent) has the subnets of the nodes that did not answer.
+            - With O(probe_network), C(silent) has the subnets of the nodes that did not answer. C(confined) is true if nodes answer the host, but
+              none of its pods.
           returned: always
           type: dict
-          sample: {subnet: 10.244.3.0/24, stale: its Node was deleted, silent: []}
+          sample: {subnet: 10.244.3.0/24, stale: its Node was deleted, silent: [], confined: false}
         system:
           description:
             - What the preflight needs to know about the operating system and other software, as docs/architecture.md describes it.
@@ -266,23 +268,19 @@ ansible_facts:
           type: dict
 """
 
-import json
 import os
-import platform
 import shutil
-import sys
 import time
-from collections.abc import Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe as _components_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _log as _etcd_log
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _system, _units
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client as _kubernetes_client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _object_record, _pod_network
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _observe as _etcd_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _platform, _system, _units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _observe as _kubernetes_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _pod_network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _reboot_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _observe as _pki_observe
 
@@ -306,20 +304,6 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "versions": {"type": "dict", "default": {}},
 }
 
-ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64", "armv7l": "arm", "ppc64le": "ppc64le", "s390x": "s390x", "riscv64": "riscv64"}
-KUBELET_CERTIFICATE = "/etc/kubernetes/kubelet/client.crt"
-KUBELET_KEY = "/etc/kubernetes/kubelet/client.key"
-CONTROLLER_CERTIFICATE = "/etc/kubernetes/kube-controller-manager/client.crt"
-CONTROLLER_KEY = "/etc/kubernetes/kube-controller-manager/client.key"
-KUBERNETES_CA = "/etc/kubernetes/pki/ca.crt"
-
-ETCD_HEALTH = "https://127.0.0.1:2379/health"
-WITHOUT_ALARMS = "exclude=NOSPACE&exclude=CORRUPT"
-ETCD_PKI = "/etc/etcd/pki"
-
-ANSWER_SECONDS = 2.0
-"""Timeout for requests to the API and to etcd. If there is no response, the state is unknown."""
-
 
 def observe(params: dict[str, Any]) -> dict[str, Any]:
     """Collect all parts of the fact."""
@@ -328,7 +312,7 @@ def observe(params: dict[str, Any]) -> dict[str, Any]:
     unrecorded = _units.running_services([name for name in params["services"] if name not in records])
     components = _components_observe.observe([*records, *unrecorded], records, digests)
     unmanaged_services = [name for name in unrecorded if not components["components"][name]["unit"]["inputs"]]
-    node, deleted = _node(**params["node"])
+    node, deleted = _kubernetes_observe.node(**params["node"])
     pod_network = _pod_network.observe(node, deleted=deleted, probe=params["probe_network"]) if "flanneld" in records else None
     if pod_network and pod_network["stale"]:
         for name in records.keys() & {"flanneld", "kubelet"}:
@@ -336,18 +320,18 @@ def observe(params: dict[str, Any]) -> dict[str, Any]:
     artifacts = _artifacts_observe.observe_artifacts()
     used = records.get("etcd", {}).get("directories", [])
     observation = {
-        "platform": _platform(),
+        "platform": _platform.describe(),
         "compressions": [_compression.FORMAT],
         "clock": time.time(),
         "commands": {name: shutil.which(name, path=_host.SEARCH_PATH) for name in params["commands"]},
-        "kernel": _kernel(params["features"]),
-        "probes": {path: _probe(path) for path in params["probes"]},
+        "kernel": _platform.kernel(params["features"]),
+        "probes": {path: _files.probe(path) for path in params["probes"]},
         "contents": {path: _content(path) for path in params["contents"]},
         "system": _system.observe(modules=params["modules"], folders=_folders(params), new=not records),
         "node": node,
         "pod_network": pod_network,
-        "objects": _objects(params["objects_server"]),
-        "etcd": _etcd(params["etcd_directory"], params["etcd_log_directory"], params["etcd_snapshot_directory"], used=used),
+        "objects": _kubernetes_observe.objects(params["objects_server"]),
+        "etcd": _etcd_observe.observe(params["etcd_directory"], params["etcd_log_directory"], params["etcd_snapshot_directory"], used=used),
         "reboot": _reboot_observe.observe() if params["reboot"] else None,
         "space": {path: _files.free_bytes(path) for path in ("/opt", "/var/lib", "/etc")},
         "certificates": _pki_observe.observe_certificates(digests),
@@ -369,146 +353,9 @@ def _folders(params: dict[str, Any]) -> dict[str, str]:
     return {params["programs_directory"]: "", "/etc/kubernetes": "", **dict.fromkeys(filter(None, of_etcd), "etcd")}
 
 
-def _platform() -> dict[str, str]:
-    machine = platform.machine()
-    # The 32-bit Raspberry Pi OS boots a 64-bit kernel, but has no libraries for 64-bit programs.
-    if machine.endswith("64") and sys.maxsize < 2**32:
-        machine = f"32-bit {machine}"
-    return {
-        "architecture": ARCHITECTURES.get(machine, machine),
-        "kernel": platform.release(),
-        "python": platform.python_version(),
-        "hostname": platform.node(),
-        "system": _distribution(),
-    }
-
-
-def _distribution() -> str:
-    lines = (_files.read_file("/etc/os-release") or b"").decode("utf-8", "replace").splitlines()
-    release = {name: value.strip('"') for name, _equals, value in (line.partition("=") for line in lines)}
-    return f"{release.get('ID', 'unknown')} {release.get('VERSION_ID', '')}".strip()
-
-
-def _kernel(features: list[str]) -> dict[str, Any]:
-    filesystems = (_files.read_file("/proc/filesystems") or b"").decode().split()
-    controllers = _files.read_file("/sys/fs/cgroup/cgroup.controllers")  # only with cgroups of version 2
-    return {
-        "features": {name: os.path.exists(name) if name.startswith("/") else name in filesystems for name in features},
-        "modules": os.path.exists("/proc/modules"),
-        "cgroup": 1 if controllers is None else 2,
-        "swap": len((_files.read_file("/proc/swaps") or b"").splitlines()) > 1,
-        "memory": os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE"),
-        # The kernel option cgroup_disable=memory does not show it, because a later cgroup_enable=memory overrides it on a Raspberry Pi.
-        "memory_cgroup": os.path.exists("/sys/fs/cgroup/memory") if controllers is None else b"memory" in controllers.split(),
-    }
-
-
-def _probe(path: str) -> str:
-    if not os.path.exists(path):
-        return "absent"
-    return "filled" if not os.path.isdir(path) or _files.data_in(path) else "empty"
-
-
 def _content(path: str) -> str | None:
     content = _files.read_file(path)
     return None if content is None else content[:65536].decode("utf-8", "replace")
-
-
-def _ask(url: str, *, ca: str, certificate: str, key: str) -> _http.Answer | None:
-    """Send a request with a client certificate. Return None if the host does not have the certificate, or cannot use it."""
-    if not os.path.exists(certificate):
-        return None
-    try:
-        context = _http.tls_context(ca=ca, certificate=certificate, key=key)
-    except _host.HostError:
-        return None
-    return _http.http_request(url, context=context, timeout=ANSWER_SECONDS)
-
-
-def _node(name: str | None = None, server: str | None = None) -> tuple[dict[str, Any] | None, bool]:
-    """The host's Node object with the fields that the collection needs, and whether the API says that there is none."""
-    if not name or not server:
-        return None, False
-    answer = _ask(f"{server}/api/v1/nodes/{name}", ca=KUBERNETES_CA, certificate=KUBELET_CERTIFICATE, key=KUBELET_KEY)
-    if answer is None or answer.status != 200:
-        # A proxy in front of the API may answer 404 too.
-        return None, answer is not None and answer.status == 404 and '"nodes"' in answer.body
-    node = json.loads(answer.body)
-    return {
-        "metadata": {key: node["metadata"].get(key) for key in ("name", "labels", "annotations")},
-        "spec": {key: node.get("spec", {}).get(key) for key in ("podCIDR", "taints", "unschedulable")},
-        "status": {key: node.get("status", {}).get(key) for key in ("conditions", "nodeInfo")},
-    }, False
-
-
-def _objects(server: str | None) -> dict[str, str | None] | None:
-    """Digests of the objects that were applied from this host. None if no API server responds."""
-    if not server or not _object_record.exists() or not os.path.exists(CONTROLLER_CERTIFICATE):
-        return None
-    try:
-        context = _http.tls_context(ca=KUBERNETES_CA, certificate=CONTROLLER_CERTIFICATE, key=CONTROLLER_KEY)
-        return _object_record.observe(_kubernetes_client.Client(server, context=context, timeout=ANSWER_SECONDS, patience=0))
-    except (_host.HostError, _kubernetes_client.KubernetesError):
-        return None
-
-
-def _etcd(directory: str | None, log: str | None, snapshots: str | None = None, *, used: Sequence[str] = ()) -> dict[str, Any] | None:
-    """State of the host's etcd member, the IDs in its data, and its newest snapshot."""
-    if not directory:
-        return None
-    log = log or f"{directory}/member/wal"
-    member, cluster = etcd_ids(log)
-    trouble = etcd_trouble()
-    quorum = trouble is not None and (not trouble or etcd_quorum())
-    return {
-        "free": _files.free_bytes(directory),
-        "trouble": trouble,
-        "quorum": quorum,
-        "member": member,
-        "cluster": cluster,
-        "snapshot": newest_snapshot(snapshots),
-        "sd_card": _files.is_on_sd_card(log),
-        "elsewhere": data_elsewhere(used, directory=directory, log=log),
-    }
-
-
-def data_elsewhere(used: Sequence[str], *, directory: str, log: str) -> list[str]:
-    """Those of the directories that etcd has used, which have a database or a log that it would not find in the wanted ones."""
-    wanted = {os.path.realpath(log), os.path.realpath(f"{directory}/member/snap")}
-    parts = [(one, f"{one}/{part}") for one in used for part in ("member/snap", "member/wal", "wal")]
-    return list(dict.fromkeys(one for one, path in parts if _probe(path) == "filled" and os.path.realpath(path) not in wanted))
-
-
-def newest_snapshot(directory: str | None) -> str | None:
-    """Name of the newest snapshot. The names are times, so the last one is the newest."""
-    names = os.listdir(directory) if directory and os.path.isdir(directory) else []
-    return max((name for name in names if name.endswith(".db")), default=None)
-
-
-def etcd_ids(log: str) -> tuple[str | None, str | None]:
-    """Member ID and cluster ID in a write-ahead log, in hexadecimal as etcd prints them. Both are None if it cannot be read."""
-    try:
-        ids = _etcd_log.ids(_etcd_log.files(log))
-    except (_host.HostError, OSError):
-        ids = None
-    return (f"{ids[0]:x}", f"{ids[1]:x}") if ids else (None, None)
-
-
-def etcd_trouble(url: str = ETCD_HEALTH, pki: str = ETCD_PKI) -> str | None:
-    """Health problem of an etcd member. Empty if it is healthy, which includes quorum. None if it does not respond."""
-    answer = _ask(url, ca=f"{pki}/ca.crt", certificate=f"{pki}/operator.crt", key=f"{pki}/operator.key")
-    if answer is None:
-        return None
-    try:
-        health = json.loads(answer.body)
-    except ValueError:
-        return None
-    return str(health.get("reason") or f"HTTP status {answer.status}") if health.get("health") != "true" else ""
-
-
-def etcd_quorum(url: str = ETCD_HEALTH, pki: str = ETCD_PKI) -> bool:
-    """Whether a member has quorum. With an active alarm, etcd reports only the alarm, so the request excludes alarms."""
-    return etcd_trouble(f"{url}?{WITHOUT_ALARMS}", pki) == ""
 
 
 def main() -> None:

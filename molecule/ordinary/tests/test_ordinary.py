@@ -194,6 +194,13 @@ def test_status_names_the_node_behind_a_firewall(play, company, hosts):
     assert found.startswith(f"broken network: pods on {M2} do not reach those on {W1}, {M1}, {M3}")
 
 
+def test_status_notices_that_only_pods_are_cut_off(play, company, hosts, outside):
+    pods = outside.get("/api/v1/namespaces/kube-system/pods?fieldSelector=status.phase=Running")["items"]
+    with meanwhile(hosts[NODES[pods[0]["spec"]["nodeName"]]], "iptables -I FORWARD -j DROP", "iptables -D FORWARD -j DROP"):
+        [found] = [one for one in findings(play, company) if " network: " in one]
+    assert "a firewall may drop forwarded packets" in found
+
+
 def test_pods_work_with_the_plugin_of_an_addon(play, hosts):
     configuration = json.loads(hosts["w1"].file("/etc/cni/net.d/10-flannel.conflist").content)
     configuration["plugins"].append({"type": "addon"})

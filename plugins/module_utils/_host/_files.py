@@ -415,3 +415,10 @@ def try_lock(file: Any) -> bool:
     except BlockingIOError:
         return False
     return True
+
+
+def probe(path: str) -> str:
+    """Whether a path is C(absent), C(empty) or C(filled)."""
+    if not os.path.exists(path):
+        return "absent"
+    return "filled" if not os.path.isdir(path) or data_in(path) else "empty"

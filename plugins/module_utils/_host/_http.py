@@ -7,11 +7,15 @@ from __future__ import annotations
 
 import dataclasses
 import http.client
+import os
 import ssl
 import urllib.parse
 from collections.abc import Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import HostError
+
+ANSWER_SECONDS = 2.0
+"""How long an observation waits for the API or for etcd. Without a response, their state is unknown."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -66,3 +70,14 @@ def http_request(
         return Answer(0, f"{type(error).__name__}: {error}")
     finally:
         connection.close()
+
+
+def ask(url: str, *, ca: str, certificate: str, key: str) -> Answer | None:
+    """Send a request with a client certificate. Return None if the host does not have the certificate, or cannot use it."""
+    if not os.path.exists(certificate):
+        return None
+    try:
+        context = tls_context(ca=ca, certificate=certificate, key=key)
+    except HostError:
+        return None
+    return http_request(url, context=context, timeout=ANSWER_SECONDS)

@@ -15,7 +15,8 @@ import socket
 import struct
 import sys
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from typing import TypeVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
 
@@ -24,6 +25,9 @@ _NEW_ADDRESS, _GET_ADDRESS, _DUMP_REQUEST, _LOCAL, _LABEL = 20, 22, 0x301, 2, 3
 _HEADER, _ADDRESS_HEADER, _ATTRIBUTE = struct.Struct("=IHHII"), struct.Struct("=BBBBI"), struct.Struct("=HH")
 _LISTENING = {"tcp": "0A", "udp": "07"}
 _PERMANENT = 0x4
+_NETWORK_NAMESPACE = 0x40000000
+
+Result = TypeVar("Result")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -131,3 +135,21 @@ def silent(targets: Iterable[str], *, port: int, timeout: float) -> set[str]:
                 if client.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR) in (0, errno.ECONNREFUSED):
                     left.discard(target)
     return left
+
+
+def inside(namespace: str, look: Callable[[], Result]) -> Result:
+    """Call a function in the network namespace of this file. Its sockets are in that namespace, but /proc/net is still that of the host."""
+    # Not at the top: only the playbook status gets here, and a Python may be built without ctypes.
+    import concurrent.futures
+    import ctypes
+
+    def enter() -> Result:
+        with open(namespace, "rb") as file:
+            # Python has os.setns only since 3.12.
+            if ctypes.CDLL(None, use_errno=True).setns(file.fileno(), _NETWORK_NAMESPACE):
+                raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()), namespace)
+        return look()
+
+    # Only this thread changes its namespace.
+    with concurrent.futures.ThreadPoolExecutor(1) as thread:
+        return thread.submit(enter).result()

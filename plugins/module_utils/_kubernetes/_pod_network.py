@@ -6,9 +6,12 @@
 from __future__ import annotations
 
 import contextlib
+import functools
+import glob
 import ipaddress
 import os
 import re
+from collections.abc import Collection
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _network, _units
@@ -21,7 +24,10 @@ SERVICE = "flanneld.service"
 BRIDGE = "cni0"
 TUNNEL = re.compile(r"flannel\.\d+")
 
-PROBED_PEERS = 16
+NAMESPACES = ("/run/netns/*", "/run/docker/netns/*")
+"""Where container runtimes keep the networks of pods."""
+
+PROBED_PEERS, PROBING_PODS = 16, 3
 PROBE_PORTS = (9, 10250)
 """First a port on which nothing listens, which no program logs. If a firewall drops that, the port of kubelet."""
 PROBE_SECONDS = 1.5
@@ -49,10 +55,13 @@ def observe(node: dict[str, Any] | None, *, deleted: bool, probe: bool) -> dict[
         return None
     assigned = (node or {}).get("spec", {}).get("podCIDR") if os.path.exists(NODE_SETTINGS) else None
     bridges = [str(address.network) for name, address in _network.addresses() if name == BRIDGE]
+    peers = _next_peers(own) if probe else {}
+    silent = _silent(peers)
     return {
         "subnet": own,
         "stale": why_stale(own, assigned=assigned, bridges=bridges, deleted=deleted),
-        "silent": _silent(own) if probe else [],
+        "silent": sorted(peers[peer] for peer in silent),
+        "confined": _are_pods_confined(own, peers.keys() - silent),
     }
 
 
@@ -65,15 +74,38 @@ def why_stale(own: str, *, assigned: str | None, bridges: list[str], deleted: bo
     return f"its subnet has changed from {former} to {wanted}" if former else ""
 
 
-def _silent(own: str) -> list[str]:
-    """The subnets of the next nodes that do not answer. So each node is probed by some others, however large the cluster is."""
+def _next_peers(own: str) -> dict[str, str]:
+    """Address and subnet of the next nodes. So each node is probed by some others, however large the cluster is."""
     routes = [route for route in _network.routes() if TUNNEL.fullmatch(route.interface)]
     peers = {route.gateway: route.network for route in routes if route.gateway}
     start = ipaddress.IPv4Network(own).network_address
-    left = set(sorted(peers, key=lambda peer: (ipaddress.IPv4Address(peer) < start, ipaddress.IPv4Address(peer)))[:PROBED_PEERS])
+    order = sorted(peers, key=lambda peer: (ipaddress.IPv4Address(peer) < start, ipaddress.IPv4Address(peer)))
+    return {peer: peers[peer] for peer in order[:PROBED_PEERS]}
+
+
+def _silent(peers: Collection[str]) -> set[str]:
+    left = set(peers)
     for port in PROBE_PORTS:
         left = _network.silent(left, port=port, timeout=PROBE_SECONDS)
-    return sorted(peers[peer] for peer in left)
+    return left
+
+
+def _are_pods_confined(own: str, peers: Collection[str]) -> bool:
+    """Whether nodes that answer the host answer none of its pods. Only the packets of pods are forwarded, so other rules filter them."""
+    tried = 0
+    for namespace in sorted(path for pattern in NAMESPACES for path in glob.glob(pattern)) if peers else ():
+        # A pod may end at any time.
+        with contextlib.suppress(OSError, ImportError):
+            if tried < PROBING_PODS and _is_of_pod(namespace, own):
+                if len(_network.inside(namespace, functools.partial(_silent, peers))) < len(peers):
+                    return False
+                tried += 1
+    return tried > 0
+
+
+def _is_of_pod(namespace: str, own: str) -> bool:
+    addresses = dict(_network.inside(namespace, _network.addresses))
+    return BRIDGE not in addresses and any(one.ip in ipaddress.IPv4Network(own) for one in addresses.values())
 
 
 def losses() -> list[str]:

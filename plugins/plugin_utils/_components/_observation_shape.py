@@ -162,7 +162,7 @@ SECTIONS: Mapping[str, Shape] = {
     "objects": nullable(by_name(nullable(TEXT))),
     "compressions": items(TEXT),
     "platform": fields({"architecture": TEXT, "kernel": TEXT, "python": TEXT, "hostname": TEXT, "system": TEXT}),
-    "pod_network": nullable(fields({"subnet": TEXT, "stale": TEXT, "silent": items(TEXT)})),
+    "pod_network": nullable(fields({"subnet": TEXT, "stale": TEXT, "silent": items(TEXT), "confined": BOOLEAN})),
     "probes": by_name(TEXT),
     "reboot": nullable(fields({"reasons": items(TEXT), "planned": BOOLEAN, "rebooted": BOOLEAN, "boot": TEXT})),
     "restarts": by_name(fields({"at": NUMBER, "seconds": NUMBER})),

@@ -14,7 +14,7 @@ import re
 import time
 from collections.abc import Collection, Iterable, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import by_node_name, node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
 
@@ -87,7 +87,7 @@ def missing(recorded: Iterable[Expulsion], denied: Iterable[Expulsion], *, now: 
 
 def problems(hosts: Collection[str], expulsions: Iterable[Expulsion]) -> Iterator[Problem]:
     """Report hosts of the inventory that API servers would refuse."""
-    by_node = {node_name(host): host for host in hosts}
+    by_node = by_node_name(hosts)
     for one in expulsions:
         if host := by_node.get(node_name(one.host)):
             yield Problem(

@@ -18,6 +18,8 @@ GROUPS = ("masters", "workers", "etcd", "etcd_spares")
 # Groups that the playbook remove creates: hosts to remove completely, and hosts to remove only from etcd.
 LEAVING, LEAVING_ETCD = "leaving", "leaving_etcd"
 
+KUBERNETES = "kubernetes"  # the default store of flannel; the other one is etcd
+
 
 @dataclasses.dataclass(frozen=True)
 class Inventory:
@@ -58,6 +60,14 @@ class Inventory:
     @functools.cached_property
     def workers(self) -> list[str]:
         return self.staying("workers")
+
+    @functools.cached_property
+    def nodes(self) -> list[str]:
+        return sorted({*self.masters, *self.workers})
+
+    @functools.cached_property
+    def flannel_store(self) -> str:
+        return str(self.option(self.nodes[0], "flannel_store") or KUBERNETES) if self.nodes else KUBERNETES
 
     @functools.cached_property
     def named_members(self) -> list[str]:

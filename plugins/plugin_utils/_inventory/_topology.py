@@ -1,13 +1,12 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: checks the settings of the cluster, and derives its topology from the inventory."""
+"""Private to quorate.kubernetes: derives the topology of the cluster from the inventory."""
 
 from __future__ import annotations
 
 import dataclasses
 import ipaddress
-import json
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -15,36 +14,26 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
     address,
     address_problem,
-    closest,
     endpoint,
     is_domain,
-    is_label,
-    is_port,
-    network,
     node_name,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _flags as _etcd_flags
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _expulsion,
     _group_checks,
     _host_checks,
     _label_checks,
     _ports,
+    _setting_checks,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import KUBERNETES, Inventory
 
 CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane:NoSchedule"
 LOOPBACK = "127.0.0.1"
 ETCD_CLIENT_PORT = 2379
 ETCD_PEER_PORT = 2380
 DNS_INDEX = 10  # by convention the DNS Service has the tenth address of the service network
-SMALLEST_SERVICE_NETWORK = 16
-LARGEST_SERVICE_NETWORK = 1 << 20  # API servers refuse a larger one
-NODE_PREFIX = 24  # default prefix of each node's subnet in the controller manager
-
-KUBERNETES = "kubernetes"  # the default store of flannel; the other one is etcd
-
 STACKED = "stacked"
 EXTERNAL = "external"
 
@@ -173,194 +162,7 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     yield from _host_checks.problems(inventory)
     yield from _expulsion.problems(inventory.hosts, inventory.expulsions)
     yield from _label_checks.problems(inventory)
-    yield from _identity_problems(inventory)
-    yield from _version_problems(inventory)
-    yield from _network_problems(inventory)
-    yield from _firewall_problems(inventory)
-    yield from _flannel_problems(inventory)
-    yield from _api_problems(inventory)
-    yield from _log_problems(inventory)
-
-
-def _problem(name: str, *, reason: str, remedy: str = "") -> Problem:
-    return Problem(place="all hosts", what=f"{name} {reason}", remedy=remedy or f"Correct {name}, in group_vars/all.yml")
-
-
-def _log_problems(inventory: Inventory) -> Iterator[Problem]:
-    for host in inventory.hosts:
-        if inventory.of(host, "node_logs", False) and not inventory.of(host, "log_shipper_endpoint", ""):
-            yield Problem(
-                hosts=(host,),
-                what="node_logs is true, but log_shipper_endpoint is empty",
-                remedy="Set log_shipper_endpoint, such as https://logs.example.com:4318",
-            )
-
-
-def _identity_problems(inventory: Inventory) -> Iterator[Problem]:
-    name = inventory.setting("cluster_name")
-    if not is_label(name):
-        yield _problem("cluster_name", reason=f"{show(name)} is no name: up to 63 lower-case letters, digits and dashes")
-    domain = inventory.setting("cluster_domain")
-    if not is_domain(domain):
-        yield _problem("cluster_domain", reason=f"{show(domain)} is no DNS name in lower case, such as cluster.local")
-
-
-def _version_problems(inventory: Inventory) -> Iterator[Problem]:
-    newest = f"the newest tested is {_version.NEWEST.kubernetes}"
-    text = inventory.setting("cluster_version")
-    try:
-        kubernetes = _version.parse(text)
-        _version.release(kubernetes)
-    except _version.VersionError as error:
-        kubernetes = None
-        yield _problem("cluster_version", reason=f"{show(text)}: {error}", remedy=f"Choose a known version ({newest}), quoted")
-    overrides = inventory.setting("cluster_versions")
-    for package, version in sorted(overrides.items()):
-        reason = _package_problem(package, version)
-        if reason:
-            yield _problem("cluster_versions", reason=reason)
-    if kubernetes is None or _package_problem("etcd", overrides.get("etcd", _version.NEWEST.etcd)):
-        return
-    etcd = _version.parse(_version.packages(kubernetes, overrides)["etcd"])
-    reason = _version.etcd_problem(kubernetes=kubernetes, etcd=etcd)
-    if reason:
-        advised = _version.release(kubernetes).etcd
-        yield _problem("cluster_versions", reason=f"says etcd {etcd}: {reason}", remedy=f"Leave etcd out, for {advised}, or choose another")
-    yield from _etcd_flag_problems(inventory, etcd)
-
-
-def _etcd_flag_problems(inventory: Inventory, etcd: _version.Version) -> Iterator[Problem]:
-    for host in sorted({*inventory.etcd, *inventory.etcd_spares}):
-        for problem in _etcd_flags.problems(inventory.of(host, "etcd_flags", {}), (etcd.major, etcd.minor)):
-            yield Problem(hosts=(host,), what=f"etcd_flags: {problem}", remedy="Correct etcd_flags")
-        if reason := _etcd_flags.quota_problem(inventory.of(host, "etcd_quota_bytes", 0)):
-            yield Problem(hosts=(host,), what=f"etcd_quota_bytes {reason}", remedy="Correct etcd_quota_bytes")
-
-
-def _package_problem(package: str, version: Any) -> str:
-    if package == "kubernetes":
-        return "names kubernetes, whose version is cluster_version"
-    if package not in _version.PACKAGES:
-        others = [name for name in _version.PACKAGES if name != "kubernetes"]
-        meant = closest(package, others)
-        return f"names {show(package)}; " + (f"did you mean {meant}?" if meant else f"known are {', '.join(others)}")
-    if not isinstance(version, str):
-        return f"says {package} is {show(version)}, which is no text: quote it"
-    if package == "etcd":
-        try:
-            _version.parse(version)
-        except _version.VersionError as error:
-            return f"says etcd is {show(version)}: {error}"
-    if not _version.PACKAGE.fullmatch(version):
-        return f"says {package} is {show(version)}, which is no version (without a leading v)"
-    return ""
-
-
-def _network_problems(inventory: Inventory) -> Iterator[Problem]:
-    found: dict[str, ipaddress.IPv4Network] = {}
-    for name in ("cluster_pod_network", "cluster_service_network"):
-        text = inventory.setting(name)
-        parsed = network(text)
-        if parsed is None:
-            yield _problem(name, reason=f"{show(text)} is no IPv4 network such as 10.244.0.0/16 (no bits set beyond the prefix)")
-        else:
-            found[name] = parsed
-    services = found.get("cluster_service_network")
-    if services and services.num_addresses < SMALLEST_SERVICE_NETWORK:
-        yield _problem("cluster_service_network", reason=f"{services} is too small: the DNS Service has its tenth address")
-    if services and services.num_addresses > LARGEST_SERVICE_NETWORK:
-        yield _problem("cluster_service_network", reason=f"{services} is too large: API servers take a /12 at most")
-    pods = found.get("cluster_pod_network")
-    if pods and _kubernetes_assigns_subnets(inventory):
-        nodes, room = len({*inventory.masters, *inventory.workers}), 2 ** max(0, NODE_PREFIX - pods.prefixlen)
-        if nodes > room:
-            yield _problem(
-                "cluster_pod_network",
-                reason=f"{pods} has room for {room} nodes, each of which gets a /{NODE_PREFIX} of it, but there are {nodes}",
-                remedy="Choose a larger network, or smaller shares with node-cidr-mask-size in masters_controller_manager_flags",
-            )
-    if len(found) == 2 and found["cluster_pod_network"].overlaps(found["cluster_service_network"]):
-        yield _problem(
-            "cluster_pod_network",
-            reason=f"{found['cluster_pod_network']} overlaps cluster_service_network {services}",
-            remedy="Choose two networks apart from each other, in group_vars/all.yml",
-        )
-    for name, parsed in found.items():
-        inside = [host for host in inventory.hosts if (place := address(inventory.address(host))) and place in parsed]
-        if inside:
-            yield Problem(
-                hosts=tuple(inside),
-                what=f"the address lies in {name} {parsed}, so it could also be the address of a pod or Service",
-                remedy=f"Choose another {name}, in group_vars/all.yml, or another node_address",
-            )
-
-
-def _firewall_problems(inventory: Inventory) -> Iterator[Problem]:
-    for value, filtering in inventory.values("node_firewall_networks").items():
-        networks = [parsed for text in json.loads(value) or () if (parsed := network(text))]
-        refused = [
-            host
-            for host in inventory.hosts
-            if networks and (place := address(inventory.address(host))) and not any(place in one for one in networks)
-        ]
-        if refused:
-            yield Problem(
-                hosts=tuple(refused),
-                what=f"the address is in none of node_firewall_networks of {show_hosts(filtering)}, where firewalld would refuse it",
-                remedy="Add its network to node_firewall_networks, in group_vars/all.yml",
-            )
-
-
-def _flannel_problems(inventory: Inventory) -> Iterator[Problem]:
-    stores = {host: str(inventory.option(host, "flannel_store")) for host in _nodes(inventory)}
-    if len(set(stores.values())) > 1:
-        shown = "; ".join(f"{', '.join(host for host in stores if stores[host] == one)}: {one}" for one in sorted(set(stores.values())))
-        yield _problem("flannel_store", reason=f"is not the same for all nodes ({shown}), so they would not reach each other's pods")
-
-
-def _nodes(inventory: Inventory) -> list[str]:
-    return sorted({*inventory.masters, *inventory.workers})
-
-
-def _flannel_store(inventory: Inventory) -> str:
-    return str(inventory.option(_nodes(inventory)[0], "flannel_store") or KUBERNETES) if _nodes(inventory) else KUBERNETES
-
-
-def _kubernetes_assigns_subnets(inventory: Inventory) -> bool:
-    """Whether the controller manager assigns a subnet of the default size to each node.
-
-    With the store etcd, flannel assigns the subnets instead, and the preflight checks its settings.
-    """
-    flags = [inventory.of(host, "masters_controller_manager_flags", {}) for host in inventory.masters]
-    return _flannel_store(inventory) == KUBERNETES and not any("node-cidr-mask-size" in name for given in flags for name in given)
-
-
-def _api_problems(inventory: Inventory) -> Iterator[Problem]:
-    ports = {name: inventory.setting(name) for name in ("cluster_api_port", "cluster_api_local_port")}
-    for name, port in ports.items():
-        if not is_port(port):
-            yield _problem(name, reason=f"{port} is no port (1 to 65535)")
-    balanced = inventory.setting("cluster_api_balanced")
-    if balanced and len(set(ports.values())) == 1:
-        yield _problem(
-            "cluster_api_local_port",
-            reason=f"{ports['cluster_api_port']} is also cluster_api_port, but a master listens on both",
-            remedy="Choose two different ports",
-        )
-    text = inventory.setting("cluster_api_endpoint")
-    if text and endpoint(text) is None:
-        yield _problem("cluster_api_endpoint", reason=f"{show(text)} is no HOST:PORT, such as kubernetes.example.com:6443")
-    if not text and not balanced:
-        yield _problem(
-            "cluster_api_balanced",
-            reason="is false, but there is no cluster_api_endpoint that the nodes could use instead",
-            remedy="Set cluster_api_endpoint to your load balancer, or leave cluster_api_balanced true",
-        )
-    for name in inventory.setting("cluster_api_names"):
-        if not is_domain(name) and not address(name):
-            yield _problem(
-                "cluster_api_names", reason=f"contains {show(name)}, which is neither a DNS name in lower case nor an IPv4 address"
-            )
+    yield from _setting_checks.problems(inventory)
 
 
 def topology(inventory: Inventory) -> Topology:
@@ -369,7 +171,7 @@ def topology(inventory: Inventory) -> Topology:
     versions = _version.packages(_version.parse(inventory.setting("cluster_version")), inventory.setting("cluster_versions"))
     directory = inventory.setting("cluster_binaries_directory")
     masters, etcd = inventory.masters, inventory.etcd
-    store = _flannel_store(inventory)
+    store = inventory.flannel_store
     unused_spares = set(inventory.etcd_spares).difference(masters, inventory.workers, etcd)
     return Topology(
         name=inventory.setting("cluster_name"),
@@ -405,14 +207,14 @@ def topology(inventory: Inventory) -> Topology:
         has_found_addresses=bool(inventory.found_addresses),
         masters=tuple(masters),
         workers=tuple(inventory.workers),
-        nodes=tuple(_nodes(inventory)),
+        nodes=tuple(inventory.nodes),
     )
 
 
 def _prefixes(inventory: Inventory, *, store: str) -> dict[str, str]:
     """Where etcd has the objects and the subnets. With another prefix, the cluster would look empty."""
     prefixes = {inventory.of(host, "masters_api_server_flags", {}).get("etcd-prefix") or "/registry" for host in inventory.masters}
-    of_flannel = {} if store == KUBERNETES else {"flannel_etcd_prefix": str(inventory.option(_nodes(inventory)[0], "flannel_etcd_prefix"))}
+    of_flannel = {} if store == KUBERNETES else {"flannel_etcd_prefix": str(inventory.option(inventory.nodes[0], "flannel_etcd_prefix"))}
     return {"etcd-prefix in masters_api_server_flags": ", ".join(sorted(map(str, prefixes))), **of_flannel}
 
 

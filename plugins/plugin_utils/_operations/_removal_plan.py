@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import by_node_name, node_name
 
 
 @dataclasses.dataclass(frozen=True)
@@ -75,7 +75,7 @@ class Removal:
 
 def plan(request: Request, known: ClusterState, *, force: bool = False) -> Removal:
     """Plan the removal, and check it."""
-    hosts = {node_name(host): host for host in (*known.inventory, *request.names)}
+    hosts = by_node_name((*known.inventory, *request.names))
     known = dataclasses.replace(known, nodes=[{**node, "name": hosts.get(node["name"], node["name"])} for node in known.nodes])
     members = _members(request, known)
     nodes = {str(node["name"]): bool(node["ready"]) for node in known.nodes}
@@ -99,7 +99,7 @@ def _members(request: Request, known: ClusterState) -> tuple[str, ...]:
 
 
 def _problems(request: Request, known: ClusterState, *, members: Sequence[str], force: bool) -> Iterable[str]:
-    hosts = {node_name(host): host for host in known.inventory}
+    hosts = by_node_name(known.inventory)
     for name in request.names:
         if name not in known.inventory and node_name(name) in hosts:
             yield f"{name} is {hosts[node_name(name)]} in the inventory. Use that name."

@@ -64,6 +64,7 @@ class Host:
         damage: what the collection has installed and is missing or altered, a phrase each.
         subnet: the subnet of its pods; empty if it has none.
         silent: subnets of other nodes that do not answer it.
+        confined: whether its pods get no answer from nodes that answer the host.
         obstacles: what other software has set up against its pods, a sentence each.
     """
 
@@ -82,6 +83,7 @@ class Host:
     damage: tuple[str, ...] = ()
     subnet: str = ""
     silent: tuple[str, ...] = ()
+    confined: bool = False
     obstacles: tuple[str, ...] = ()
 
 
@@ -291,6 +293,7 @@ def host(result: Any, *, login: str, wanted: Mapping[str, Any], programs: Collec
         damage=tuple(map(text, _damage(observation, folders={*programs, CNI_FOLDER}))),
         subnet=text(network.get("subnet")),
         silent=tuple(map(text, network.get("silent", ()))),
+        confined=bool(network.get("confined")),
         obstacles=tuple(_system_checks.obstacles(wanted, observation)) if network else (),
     )
 

@@ -9,8 +9,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _picture, _report
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._findings import HEALTHY
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._html import Html, tag
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import HEALTHY
 
 PHONE, SCREEN = 340, 980
 """Widths of the two pictures. The style sheet shows one of them."""

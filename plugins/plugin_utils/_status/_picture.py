@@ -9,8 +9,8 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _report
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._findings import HEALTHY
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._html import Html, join, tag
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import HEALTHY
 
 GAP, PADDING, HEADING = 8, 12, 26
 TILE_WIDTH, TILE_HEIGHT = 140, 60  # the width is a minimum: tiles fill their zone

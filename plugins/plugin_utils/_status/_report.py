@@ -12,20 +12,20 @@ import datetime
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _findings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._findings import BROKEN, DAY, HEALTHY, WARNING, Finding
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _findings, _terms, _upkeep
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts, time_of
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import BROKEN, DAY, HEALTHY, WARNING, Finding
 
 FORMAT = 1
 """Version of the structure. It changes only if a key is changed or removed."""
 
 SYMBOLS = {HEALTHY: "√", WARNING: "‼", BROKEN: "\N{MULTIPLICATION SIGN}"}
 LABELS = {
-    _findings.API: "API",
-    _findings.ETCD: "etcd",
-    _findings.DNS: "DNS",
-    _findings.ADDONS: "add-ons",
-    _findings.LOAD_BALANCERS: "load balancers",
+    _terms.API: "API",
+    _terms.ETCD: "etcd",
+    _terms.DNS: "DNS",
+    _terms.ADDONS: "add-ons",
+    _terms.LOAD_BALANCERS: "load balancers",
 }
 """Names of categories for people, if they are not the same."""
 
@@ -50,7 +50,7 @@ def data(facts: Facts) -> dict[str, Any]:
         "etcd": _etcd(facts),
         "next_certificate": {"expires": _time(soonest[0]), "host": soonest[1], "component": soonest[2]} if soonest else None,
         "authorities": {name: _time(not_after) for name, not_after in facts.authorities.items()},
-        "last_snapshot": _time(_findings.newest_snapshot(facts)),
+        "last_snapshot": _time(_upkeep.newest_snapshot(facts)),
     }
 
 
@@ -128,8 +128,8 @@ def size(report: Mapping[str, Any]) -> str:
     """The numbers of hosts, such as 3 masters, 12 workers."""
     roles = {role: sum(role in host["roles"] for host in report["hosts"]) for role in ROLES}
     external = any(host["roles"] == ["etcd"] for host in report["hosts"])
-    words = [_findings.count(roles["etcd"], "member") + " of etcd"] if external else []
-    return ", ".join([*words, _findings.count(roles["master"], "master"), _findings.count(roles["worker"], "worker")])
+    words = [_terms.count(roles["etcd"], "member") + " of etcd"] if external else []
+    return ", ".join([*words, _terms.count(roles["master"], "master"), _terms.count(roles["worker"], "worker")])
 
 
 def duration(report: Mapping[str, Any], since: str | None) -> str:

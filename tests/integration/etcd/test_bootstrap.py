@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.action.etcd_bootstrap import BOOTSTRAP, decisions
-from ansible_collections.quorate.kubernetes.plugins.modules import host_facts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _observe as _etcd_observe
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._bootstrap_plan import Decision
 
 from .harness import Cluster, Host, wait_until
@@ -22,14 +22,14 @@ def has_exited(host: Host) -> bool:
 
 def observation(cluster: Cluster, host: Host) -> dict[str, Any]:
     """The host facts that the decisions need. systemd reports a unit in a crash loop as activating."""
-    member_id, cluster_id = host_facts.etcd_ids(str(host.data / "member/wal"))
+    member_id, cluster_id = _etcd_observe.etcd_ids(str(host.data / "member/wal"))
     return {
         "run": "now",
         "probes": {WAL: "filled" if (host.data / "member/wal").exists() else "absent"},
         "contents": {BOOTSTRAP: "ETCD_INITIAL_CLUSTER_STATE=existing\n"},
         "components": {"etcd": {"unit": {"active": "activating" if has_exited(host) else "active" if host.process else "inactive"}}},
         "etcd": {
-            "quorum": host_facts.etcd_quorum(f"{host.client_url}/health", str(cluster.authority.folder)),
+            "quorum": _etcd_observe.etcd_quorum(f"{host.client_url}/health", str(cluster.authority.folder)),
             "member": member_id,
             "cluster": cluster_id,
         },

@@ -10,8 +10,8 @@ from typing import Any
 import pytest
 import yaml
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _observe as _etcd_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _http
-from ansible_collections.quorate.kubernetes.plugins.modules import host_facts
 
 from .harness import NEWER, OLDER, Cluster, Host, wait_until
 from .test_snapshot import restore, snapshot
@@ -86,11 +86,11 @@ def bootstrap_with_more_data_than_quota(cluster: Cluster, *names: str) -> list[H
 
 def health_problem(cluster: Cluster) -> str | None:
     """The health problem that host_facts reports for the first member."""
-    return host_facts.etcd_trouble(f"{cluster.hosts['m1'].client_url}/health", str(cluster.authority.folder))
+    return _etcd_observe.etcd_trouble(f"{cluster.hosts['m1'].client_url}/health", str(cluster.authority.folder))
 
 
 def has_quorum(cluster: Cluster) -> bool:
-    return host_facts.etcd_quorum(f"{cluster.hosts['m1'].client_url}/health", str(cluster.authority.folder))
+    return _etcd_observe.etcd_quorum(f"{cluster.hosts['m1'].client_url}/health", str(cluster.authority.folder))
 
 
 def test_health_problem_of_members_without_quorum_and_stopped_members(cluster: Cluster) -> None:

@@ -8,8 +8,10 @@ from unittest import mock
 
 import yaml
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _observe as _etcd_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _http
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _observe as _kubernetes_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.modules import host_facts
 
 VARIABLES = Path(__file__).resolve().parents[4] / "roles/pki/vars/main"
 
@@ -32,13 +34,16 @@ def bundle_path(kind: str, authority: str) -> str:
 
 
 def test_paths_for_the_api_are_those_of_the_role() -> None:
-    assert defined_paths("node", "kubelet") == (host_facts.KUBELET_CERTIFICATE, host_facts.KUBELET_KEY)
-    assert defined_paths("master", "kube-controller-manager") == (host_facts.CONTROLLER_CERTIFICATE, host_facts.CONTROLLER_KEY)
-    assert bundle_path("node", "kubernetes") == host_facts.KUBERNETES_CA
+    assert defined_paths("node", "kubelet") == (_kubernetes_observe.KUBELET_CERTIFICATE, _kubernetes_observe.KUBELET_KEY)
+    assert defined_paths("master", "kube-controller-manager") == (
+        _kubernetes_observe.CONTROLLER_CERTIFICATE,
+        _kubernetes_observe.CONTROLLER_KEY,
+    )
+    assert bundle_path("node", "kubernetes") == _kubernetes_observe.KUBERNETES_CA
 
 
 def test_paths_for_etcd_are_those_of_the_role() -> None:
     certificate, key = defined_paths("etcd", "etcd operator")
-    with mock.patch.object(host_facts, "_ask", return_value=None) as ask:
-        host_facts.etcd_trouble()
-    ask.assert_called_once_with(host_facts.ETCD_HEALTH, ca=bundle_path("etcd", "etcd"), certificate=certificate, key=key)
+    with mock.patch.object(_http, "ask", return_value=None) as ask:
+        _etcd_observe.etcd_trouble()
+    ask.assert_called_once_with(_etcd_observe.ETCD_HEALTH, ca=bundle_path("etcd", "etcd"), certificate=certificate, key=key)

@@ -45,6 +45,17 @@ def test_refusal_is_an_answer_and_a_dropped_packet_is_none():
         assert _network.silent(["127.0.0.2", "127.0.0.3"], port=server.getsockname()[1], timeout=0.3) == {"127.0.0.2"}
 
 
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root may enter a namespace")
+def test_only_the_function_is_inside_a_namespace():
+    before = _network.addresses()
+    with subprocess.Popen(["unshare", "--net", "sh", "-c", "echo; cat"], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as other:
+        other.stdout.readline()
+        assert _network.inside(f"/proc/{other.pid}/ns/net", _network.addresses) == []
+    assert _network.addresses() == before
+    with pytest.raises(OSError, match="Invalid argument"):
+        _network.inside(__file__, _network.addresses)
+
+
 def test_login_address_is_found_although_sudo_has_removed_the_variable():
     code = f"import sys; sys.path[:0] = {sys.path!r}; from {_network.__name__} import login_address; print(login_address())"
     command = ["sh", "-c", 'env -u SSH_CONNECTION "$@"; true', "sh", sys.executable, "-c", code]

@@ -317,6 +317,11 @@ def subnets(**silent: str) -> dict[str, Any]:
             id="other kernel setting",
         ),
         pytest.param(
+            {"hosts": {"w1": {"subnet": "1", "confined": True}}},
+            ["w network: pods on w1 do not reach other nodes: a firewall may drop forwarded packets, or a network policy forbids it"],
+            id="only pods get no answer",
+        ),
+        pytest.param(
             {
                 "hosts": {"w1": {"drift": (("flanneld", "its Node was deleted"), ("kubelet", "its Node was deleted"))}},
                 "api": {"nodes": {name: Node() for name in (*MASTERS, "w2", "w3")}},

@@ -1,4 +1,4 @@
-"""The architecture of a host, the IDs in its etcd data and its newest snapshot, as reported by host_facts."""
+"""The data of a member and its newest snapshot, as an observation reports them."""
 
 from __future__ import annotations
 
@@ -7,10 +7,10 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _observe as _etcd_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
-from ansible_collections.quorate.kubernetes.plugins.modules import host_facts
 
-HEAD = (Path(__file__).parents[1] / "module_utils/fixtures/etcd/wal-3.6.16.head").read_bytes()
+HEAD = (Path(__file__).parents[1] / "fixtures/etcd/wal-3.6.16.head").read_bytes()
 
 
 @pytest.fixture
@@ -22,7 +22,7 @@ def log(tmp_path: Path) -> Path:
 
 
 def owner(*arguments: Any) -> tuple[str | None, str | None]:
-    facts = host_facts._etcd(*arguments)
+    facts = _etcd_observe.observe(*arguments)
     assert facts
     return facts["member"], facts["cluster"]
 
@@ -32,7 +32,7 @@ def test_ids_are_hexadecimal(log: Path, tmp_path: Path) -> None:
     assert owner(str(tmp_path), None) == expected
     assert owner("/var/lib/etcd", str(log)) == expected
     assert owner(str(tmp_path), str(tmp_path / "none")) == (None, None)
-    assert host_facts._etcd(None, str(log)) is None
+    assert _etcd_observe.observe(None, str(log)) is None
 
 
 @pytest.mark.parametrize("error", [_host.HostError("bad sector"), OSError("bad sector")])
@@ -46,21 +46,12 @@ def test_ids_are_unknown_if_the_disk_cannot_be_read(log: Path, tmp_path: Path, m
 
 
 def test_newest_snapshot_has_the_latest_time_as_its_name(tmp_path: Path) -> None:
-    assert host_facts.newest_snapshot(None) is None
-    assert host_facts.newest_snapshot(str(tmp_path / "none")) is None
-    assert host_facts.newest_snapshot(str(tmp_path)) is None
+    assert _etcd_observe.newest_snapshot(None) is None
+    assert _etcd_observe.newest_snapshot(str(tmp_path / "none")) is None
+    assert _etcd_observe.newest_snapshot(str(tmp_path)) is None
     for name in ("20261120T000000Z.db", "20261121T000000Z.db", ".timer.new", "notes"):
         (tmp_path / name).touch()
-    assert host_facts.newest_snapshot(str(tmp_path)) == "20261121T000000Z.db"
-
-
-@pytest.mark.parametrize(
-    ("machine", "bits", "architecture"), [("aarch64", 64, "arm64"), ("aarch64", 32, "32-bit aarch64"), ("armv7l", 32, "arm")]
-)
-def test_architecture_needs_a_64_bit_system(machine: str, bits: int, architecture: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("platform.machine", lambda: machine)
-    monkeypatch.setattr("sys.maxsize", 2 ** (bits - 1) - 1)
-    assert host_facts._platform()["architecture"] == architecture
+    assert _etcd_observe.newest_snapshot(str(tmp_path)) == "20261121T000000Z.db"
 
 
 def test_data_that_etcd_would_no_longer_find(log: Path, tmp_path: Path) -> None:
@@ -69,7 +60,7 @@ def test_data_that_etcd_would_no_longer_find(log: Path, tmp_path: Path) -> None:
     (tmp_path / "link").symlink_to(tmp_path)
 
     def elsewhere(directory: Path, wal: Path | None = None) -> list[str]:
-        return host_facts.data_elsewhere([str(tmp_path)], directory=str(directory), log=str(wal or directory / "member/wal"))
+        return _etcd_observe.data_elsewhere([str(tmp_path)], directory=str(directory), log=str(wal or directory / "member/wal"))
 
     assert elsewhere(tmp_path) == elsewhere(tmp_path / "link") == []
     assert elsewhere(tmp_path / "new") == elsewhere(tmp_path / "new", log) == elsewhere(tmp_path, tmp_path / "ssd/wal") == [str(tmp_path)]

@@ -1,0 +1,46 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: what a host reads from the API with the certificates of its own components."""
+
+from __future__ import annotations
+
+import json
+import os
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _http
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _object_record
+
+KUBELET_CERTIFICATE = "/etc/kubernetes/kubelet/client.crt"
+KUBELET_KEY = "/etc/kubernetes/kubelet/client.key"
+CONTROLLER_CERTIFICATE = "/etc/kubernetes/kube-controller-manager/client.crt"
+CONTROLLER_KEY = "/etc/kubernetes/kube-controller-manager/client.key"
+KUBERNETES_CA = "/etc/kubernetes/pki/ca.crt"
+
+
+def node(name: str | None = None, server: str | None = None) -> tuple[dict[str, Any] | None, bool]:
+    """The host's Node object with the fields that the collection needs, and whether the API says that there is none."""
+    if not name or not server:
+        return None, False
+    answer = _http.ask(f"{server}/api/v1/nodes/{name}", ca=KUBERNETES_CA, certificate=KUBELET_CERTIFICATE, key=KUBELET_KEY)
+    if answer is None or answer.status != 200:
+        # A proxy in front of the API may answer 404 too.
+        return None, answer is not None and answer.status == 404 and '"nodes"' in answer.body
+    found = json.loads(answer.body)
+    return {
+        "metadata": {key: found["metadata"].get(key) for key in ("name", "labels", "annotations")},
+        "spec": {key: found.get("spec", {}).get(key) for key in ("podCIDR", "taints", "unschedulable")},
+        "status": {key: found.get("status", {}).get(key) for key in ("conditions", "nodeInfo")},
+    }, False
+
+
+def objects(server: str | None) -> dict[str, str | None] | None:
+    """Digests of the objects that were applied from this host. None if no API server responds."""
+    if not server or not _object_record.exists() or not os.path.exists(CONTROLLER_CERTIFICATE):
+        return None
+    try:
+        context = _http.tls_context(ca=KUBERNETES_CA, certificate=CONTROLLER_CERTIFICATE, key=CONTROLLER_KEY)
+        return _object_record.observe(_client.Client(server, context=context, timeout=_http.ANSWER_SECONDS, patience=0))
+    except (_host.HostError, _client.KubernetesError):
+        return None

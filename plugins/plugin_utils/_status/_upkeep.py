@@ -1,0 +1,172 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: what a working cluster needs soon: certificates, keys, backups, versions, hosts and the inventory."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterator, Sequence
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority_apply
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
+    BACKUPS,
+    BROKEN,
+    CERTIFICATES,
+    DAY,
+    HOSTS,
+    INVENTORY,
+    KEYS,
+    VERSIONS,
+    WARNING,
+    Finding,
+    are,
+    count,
+    grouped,
+    playbook,
+    ssh,
+)
+
+
+def findings(facts: Facts) -> Iterator[Finding]:
+    """All findings of these categories. None of them has its cause in another one."""
+    for check in (_certificates_of_hosts, _authorities, _keys, _backups, _versions, _hosts, _inventory):
+        yield from check(facts)
+
+
+# --- certificates, keys, backups ---------------------------------------------------------------------------------------
+
+
+def _certificates_of_hosts(facts: Facts) -> Iterator[Finding]:
+    """Certificates that have expired, and those that should have been renewed. Each of the two is one finding."""
+    known = sorted((one.not_after, name, one.component) for name, host in facts.hosts.items() for one in host.certificates)
+    expired = [one for one in known if one[0] <= facts.now]
+    ending = [one for one in known if facts.now < one[0] < facts.now + facts.settings.certificate_seconds]
+    for state, entries in ((BROKEN, expired), (WARNING, ending)):
+        if entries:
+            not_after, first, component = entries[0]
+            what = f"{first}: the certificate of {component} {_ends(not_after, facts.now)}"
+            if len(entries) > 1:
+                what += f", and {count(len(entries) - 1, 'other')} {'cannot be used either' if state == BROKEN else 'soon after it'}"
+            hosts = tuple(sorted({name for _not_after, name, _component in entries}))
+            # Only site also starts components that have stopped because of it.
+            yield Finding(state, CERTIFICATES, what, playbook(facts, "site" if state == BROKEN else "renew_certificates"), hosts)
+
+
+def _ends(not_after: float, now: float) -> str:
+    if not not_after:
+        return "cannot be read"
+    days = count(int(abs(not_after - now) // DAY), "day")
+    return f"expired {days} ago" if not_after <= now else f"expires in {days}"
+
+
+def _authorities(facts: Facts) -> Iterator[Finding]:
+    for name, not_after in facts.authorities.items():
+        if not_after - facts.now < _authority_apply.ENDS_SOON_DAYS * DAY:
+            state = BROKEN if not_after <= facts.now else WARNING
+            command = playbook(facts, "rotate_ca", f"-e rotate_only={name}")
+            yield Finding(state, CERTIFICATES, f"the CA {name} {_ends(not_after, facts.now)}", command)
+    yield from _rotation(facts, CERTIFICATES, "rotate_ca", [name for name in facts.rotations if name in _pki_model.AUTHORITIES])
+
+
+def _rotation(facts: Facts, category: str, name: str, names: Sequence[str]) -> Iterator[Finding]:
+    if names:
+        what = f"the rotation of {', '.join(names)} has not ended"
+        yield Finding(WARNING, category, what, playbook(facts, name, f"-e rotate_only={','.join(names)}"))
+
+
+def _keys(facts: Facts) -> Iterator[Finding]:
+    yield from _rotation(facts, KEYS, "rotate_keys", [name for name in facts.rotations if name not in _pki_model.AUTHORITIES])
+    for key, words in (("encryption", "encrypt Secrets"), ("service_account", "sign tokens")):
+        digests = {name: host.keys[key] for name, host in facts.hosts.items() if key in host.keys}
+        if len(set(digests.values())) > 1:
+            what = f"{show_hosts(digests)} do not have the same keys that {words}"
+            yield Finding(BROKEN, KEYS, what, playbook(facts, "site"), tuple(digests))
+
+
+def _backups(facts: Facts) -> Iterator[Finding]:
+    newest = newest_snapshot(facts)
+    if not newest:
+        yield Finding(WARNING, BACKUPS, "there is no snapshot of etcd", playbook(facts, "backup"))
+    elif facts.now - newest > facts.settings.backup_days * DAY:
+        what = f"the last snapshot of etcd is {count(int((facts.now - newest) // DAY), 'day')} old"
+        yield Finding(WARNING, BACKUPS, what, playbook(facts, "backup"))
+
+
+def newest_snapshot(facts: Facts) -> float:
+    """Time of the newest snapshot on the control node and on the members; 0 if there is none."""
+    return max([facts.snapshot, *(host.snapshot for host in facts.hosts.values())])
+
+
+# --- versions, hosts, inventory ----------------------------------------------------------------------------------------
+
+
+def _versions(facts: Facts) -> Iterator[Finding]:
+    wanted = facts.topology["versions"]
+    running = [(_upgrade.PACKAGES[one], version, name) for name, host in facts.hosts.items() for one, version in host.versions.items()]
+    other = [
+        (f"{package} {version} runs instead of {wanted[package]}", name) for package, version, name in running if version != wanted[package]
+    ]
+    for what, names in grouped([*other, *_skew(facts)]).items():
+        # A preview, because the upgrade is a downgrade if the inventory was not updated after the last one.
+        yield Finding(WARNING, VERSIONS, f"{what} (on {show_hosts(names)})", playbook(facts, "upgrade", "--check"), names)
+
+
+def _skew(facts: Facts) -> Iterator[tuple[str, str]]:
+    """Violations of the version skew policy of Kubernetes, each with its host."""
+    parsed = {name: {one: _version.parse(version) for one, version in host.versions.items()} for name, host in facts.hosts.items()}
+    servers = {versions["kube-apiserver"] for versions in parsed.values() if "kube-apiserver" in versions}
+    for name, versions in parsed.items():
+        # A compromised host may report another major version, which cannot be compared.
+        with contextlib.suppress(_version.VersionError):
+            problem = _version.api_servers_problem(servers) if "kube-apiserver" in versions else ""
+            if "kubelet" in versions and not problem:
+                problem = _version.kubelet_problem(kubelet=versions["kubelet"], api_servers=servers)
+            if problem:
+                yield f"unsupported by Kubernetes: {problem}", name
+
+
+def _hosts(facts: Facts) -> Iterator[Finding]:
+    observed = {name: host for name, host in facts.hosts.items() if not host.problem}
+    allowed = {name: facts.topology["hosts"][name]["requirements"]["clock_skew"] for name in observed}
+    problems = {
+        "less than 1 GiB is free on a disk of": ([name for name, host in observed.items() if host.free < _fitness.NEARLY_FULL], "df -h"),
+        "the clock is wrong on": ([name for name, host in observed.items() if abs(host.clock_skew) > allowed[name]], "timedatectl"),
+    }
+    for what, (names, command) in problems.items():
+        if names:
+            yield Finding(WARNING, HOSTS, f"{what} {show_hosts(names)}", ssh(facts, names, command), tuple(names))
+    if pending := tuple(name for name, host in observed.items() if host.reboot):
+        yield Finding(WARNING, HOSTS, f"a reboot is pending on {show_hosts(pending)}", playbook(facts, "reboot"), pending)
+
+
+def _inventory(facts: Facts) -> Iterator[Finding]:
+    """Differences between the inventory and the cluster that are visible without a plan."""
+    topology, site = facts.topology, playbook(facts, "site")
+    if new := tuple(name for name, host in facts.hosts.items() if not host.problem and not host.units):
+        yield Finding(WARNING, INVENTORY, f"{show_hosts(new)} {are(new)} in the inventory, but not built yet", site, new)
+    for component, names in grouped(_missing_components(facts)).items():
+        yield Finding(WARNING, INVENTORY, f"{component} is not installed yet on {show_hosts(names)}", site, names)
+    if nodes := sorted(facts.api.nodes.keys() - topology["hosts"].keys()):
+        what = f"{show_hosts(nodes)} {are(nodes)} in the cluster, but not in the inventory"
+        yield Finding(WARNING, INVENTORY, what, f"kubectl describe node {nodes[0]}")
+    if members := sorted({member.name for member in facts.etcd.members} - set(topology["etcd"])):
+        what = f"{show_hosts(members)} {are(members)} in etcd, but not in the inventory"
+        yield Finding(WARNING, INVENTORY, what, playbook(facts, "remove", f"-e remove_members={members[0]}", "--check"))
+    for member, spare in topology["etcd_replaced"].items():
+        what = f"{spare} has replaced {member} in etcd, but not in the inventory"
+        yield Finding(WARNING, INVENTORY, what, playbook(facts, "heal", "--check"), (member, spare))
+
+
+def _missing_components(facts: Facts) -> Iterator[tuple[str, str]]:
+    """Components that the inventory wants on a host, but that no run has installed there yet."""
+    for name, host in facts.hosts.items():
+        for component in _component_table.on_host(facts.topology["hosts"][name]["kinds"]) if host.units else ():
+            if component not in host.units and (component != "api-load-balancer" or facts.topology["api"]["balanced"]):
+                yield component, name
