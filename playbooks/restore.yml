@@ -37,7 +37,7 @@
 
 - name: Install programs and certificates
   import_playbook: stages/prepare.yml
-  vars: {__pki_restores: true}
+  vars: {__cluster_restores: true}
 
 - name: Copy the snapshot to the members
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.etcd') }}"

@@ -9,4 +9,4 @@
     hosts: "{{ cluster_topology.in_use }}"
     kubeconfig: "{{ pki_admin_kubeconfig or omit }}"
     # The playbook restore sets it.
-    restores: "{{ __pki_restores | default(false) }}"
+    restores: "{{ __cluster_restores | default(false) }}"
