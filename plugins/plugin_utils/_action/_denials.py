@@ -48,7 +48,7 @@ class Denials:
 
     def record(self, *, apply: bool) -> list[str]:
         """Add the missing lines to the record, so that they outlive the masters. Return a warning if there are any."""
-        if not self.unrecorded:
+        if not self.unrecorded or not self.folder:
             return []
         outcome = "Their lines are added to it."
         try:

@@ -96,3 +96,13 @@ def test_expelled_host_of_an_outdated_inventory_is_refused(store: _authority.Aut
     found.refuse(["m1", "w1"])
     with pytest.raises(_authority.AuthorityError, match=line(-5, 360)):
         found.refuse(["m1", "w2"])
+
+
+def test_topology_without_a_folder_gets_no_record(
+    store: _authority.AuthorityStore, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    found = _denials.find({}, store, files=[file(line(-5, 360))])
+    found.record(apply=True)
+    assert list(found.lines) == ["w2"]
+    assert not (tmp_path / _expulsion.FILE).exists()
