@@ -72,7 +72,7 @@ class ActionModule(ActionBase):
         steps = maker.steps()
         if steps:
             _authority_apply.refuse_lost(maker, store, hosts)
-        if not arguments["restores"] and not maker.missing():
+        if not arguments["restores"]:
             _outdated_keys.refuse(store, {name: observed.get(name, {}) for name in topology.get("masters", ())})
         if steps and not self._task.check_mode:
             steps = maker.carry_out()

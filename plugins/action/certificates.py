@@ -16,7 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _denials, _host_action, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _plan, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _outdated_keys, _plan, _x509
 
 if TYPE_CHECKING:
     from cryptography import x509
@@ -82,8 +82,7 @@ class ActionModule(_host_action.HostAction):
             return {"changed": False, "plan": [], **known}
         signing = {c.path: c for c in certificates if any(step.signs and step.path == c.path for step in steps)}
         if signing:
-            # Here too, because renew_certificates does not run the module authorities.
-            _denials.find(task_vars, store).refuse([_node_name(task_vars)])
+            _refuse_outdated_files(store, task_vars, renew_only=arguments["renew_only"])
         for authority in sorted({certificate.authority for certificate in signing.values()}):
             # In check mode on a new cluster the authorities do not exist yet, and nothing is signed.
             if store.exists(authority) or not self._task.check_mode:
@@ -207,9 +206,13 @@ class Plan:
         return _plan.Attributes(**{n: state[n] for n in ("digest", "mode", "owner", "group")}) if state else None
 
 
-def _node_name(task_vars: Mapping[str, Any]) -> str:
-    host = task_vars.get("inventory_hostname", "")
-    return str(((task_vars.get("cluster_topology") or {}).get("hosts") or {}).get(host, {}).get("name", host))
+def _refuse_outdated_files(store: _authority.AuthorityStore, task_vars: Mapping[str, Any], *, renew_only: bool) -> None:
+    """The checks of the module authorities, which renew_certificates does not run. Only a restore may sign with older CAs, and it is no renewal."""
+    host, topology = task_vars.get("inventory_hostname", ""), task_vars.get("cluster_topology") or {}
+    _denials.find(task_vars, store).refuse([(topology.get("hosts") or {}).get(host, {}).get("name", host)])
+    if renew_only:
+        masters = _observation.of_hosts(topology.get("masters") or (), task_vars.get("hostvars") or {}, run=_observation.run_of(task_vars))
+        _outdated_keys.refuse(store, masters)
 
 
 def _predicted(wanted: Wanted, store: _authority.AuthorityStore) -> dict[str, Any]:

@@ -20,6 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _authority,
     _authority_apply,
     _host_files,
+    _outdated_keys,
     _rotation,
     _rotation_progress,
     _rotation_repair,
@@ -76,7 +77,9 @@ class ActionModule(ActionBase):
                 "the cluster. Start it, or remove it with the playbook remove, and leave out --limit."
             )
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
-        # Before the first change. The module authorities gives the warnings later.
+        # Before the first change: for an expired CA in an outdated copy, the run would stop a healthy etcd. The module authorities warns later.
+        _authority.refuse_foreign(store, {host: one.get("certificates") or {} for host, one in observed.items()})
+        _outdated_keys.refuse(store, {host: observed[host] for host in topology["masters"]})
         _folder_owners.check_authorities(store, task_vars, observed)
         settings = _authority_apply.Settings(passphrase=arguments["passphrase"], days=arguments["days"], key_type=arguments["key_type"])
         rotation = _rotation.Rotation(store, settings, expired=_without_renewal(store, observed.values()))

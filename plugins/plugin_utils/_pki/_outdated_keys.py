@@ -9,8 +9,8 @@ A run with it would bring back keys and CAs that were dropped, and could make Se
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Collection, Iterator, Mapping
-from typing import Any
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _host_files, _rotation, _x509
 
@@ -20,49 +20,81 @@ BUNDLES = {"kubernetes": _host_files.KUBERNETES_CA, "etcd": _host_files.ETCD_CA,
 
 
 def refuse(store: _authority.AuthorityStore, masters: Mapping[str, Observation]) -> None:
-    """Fail if all running masters are ahead of the directory. If only some differ, they are the outdated ones, and the run repairs them."""
+    """Fail if all running masters are ahead of the directory. If only some differ, they are the outdated ones, and the run repairs them.
+
+    Missing files prove nothing here. The module authorities reports them.
+    """
     installed = {name: one for name, one in masters.items() if _digest_on_host(one, _host_files.SIGNING_KEY)}
     if not installed:
         return
-    keys = [store.read_key(name) for name in (_authority.SIGNING_KEY, _authority.FORMER_SIGNING_KEY)]
-    signing = [_digest(_x509.private_pem(key).decode()) for key in keys if key]
-    encrypting = [key["name"] for key in (*store.encryption_entries(), *store.encryption_entries(_authority.FORMER_ENCRYPTION_KEYS))]
-    found = [list(_ahead(store, one, signing=signing, encrypting=encrypting)) for one in installed.values()]
-    if all(found):
+    stages = _rotation.unfinished(store)
+    dropped = {name: found for name, stage in stages.items() if stage != _rotation.DROP and (found := _after_the_drop(store, name))}
+    signing = _newer_signing_keys(store, installed.values())
+    encrypting = _newer_encryption_keys(store, installed.values(), adding=stages.get(_rotation.ENCRYPTION) == _rotation.ADD)
+
+    def ahead(master: Observation) -> Iterator[str]:
+        if _signing_key(master) in signing:
+            yield "another key signs tokens"
+        if _encryption_key(master) in encrypting:
+            yield "another key encrypts Secrets"
+        for name, (path, content) in dropped.items():
+            if _digest_on_host(master, path) == _digest(content):
+                yield f"the rotation of {name} is finished"
+
+    reasons = [list(ahead(one)) for one in installed.values()]
+    if all(reasons):
         raise _authority.AuthorityError(
-            f"Nothing was changed. {store.directory} is older than the cluster: on {', '.join(installed)}, {' and '.join(found[0])}. Bring back "
+            f"Nothing was changed. {store.directory} is older than the cluster: on {', '.join(installed)}, {' and '.join(reasons[0])}. Bring back "
             "the folder as the last rotation has left it, or from the newest archive of the playbook backup. If --limit leaves out masters, run "
             "without it. To go back to these keys on purpose, restore a snapshot of their time."
         )
 
 
-def _ahead(
-    store: _authority.AuthorityStore, master: Observation, *, signing: Collection[str], encrypting: Collection[str]
-) -> Iterator[str]:
-    """What a master has that is newer. C(signing) and C(encrypting) are the digests and names of the keys that the directory knows."""
-    digest = _digest_on_host(master, _host_files.SIGNING_KEY)
-    # If the two copies on a master differ, one of them is only damaged.
-    if digest not in signing and digest == _digest_on_host(master, _host_files.CONTROLLER_SIGNING_KEY):
-        yield "another key signs tokens"
-    names = ((master.get("components") or {}).get(_host_files.API_SERVER) or {}).get("named_keys")
-    if names and names[0] not in encrypting:
-        yield "another key encrypts Secrets"
-    for name, stage in _rotation.unfinished(store).items():
-        if stage == _rotation.USE and _has_dropped(store, master, name):
-            yield f"the rotation of {name} is finished"
+def _newer_signing_keys(store: _authority.AuthorityStore, masters: Iterable[Observation]) -> set[str]:
+    """Digests of the keys on masters with which the directory has never signed. The former key is read only if needed, because it may be damaged."""
+    found = set(filter(None, map(_signing_key, masters))) if store.read(_authority.SIGNING_KEY) else set()
+    for name in (_authority.SIGNING_KEY, _authority.FORMER_SIGNING_KEY):
+        if found and (key := store.read_key(name)):
+            found.discard(_digest(_x509.private_pem(key).decode()))
+    return found
 
 
-def _has_dropped(store: _authority.AuthorityStore, master: Observation, name: str) -> bool:
-    """Whether a master accepts only the new CA or key, while the directory accepts the old one too."""
+def _newer_encryption_keys(store: _authority.AuthorityStore, masters: Iterable[Observation], *, adding: bool) -> set[str]:
+    """Names of the keys on masters with which the directory has never encrypted. After the stage C(add) it knows the new key, but does not use it."""
+    found = set(filter(None, map(_encryption_key, masters))) if store.read(_authority.ENCRYPTION_KEYS) else set()
+    if found:
+        found -= {key["name"] for key in store.encryption_entries()[: 1 if adding else None]}
+    if found:
+        found -= {key["name"] for key in store.encryption_entries(_authority.FORMER_ENCRYPTION_KEYS)}
+    return found
+
+
+def _after_the_drop(store: _authority.AuthorityStore, name: str) -> Optional[tuple[str, str]]:
+    """Path and content of the file with which a master accepts only the new CA or key. None if the directory accepts no other one either."""
     if name in BUNDLES:
-        former = store.certificates(f"{name}/{_authority.FORMER}")
-        path, wanted = BUNDLES[name], store.trusted(name)
-        dropped = _x509.bundle_pem([entry for entry in store.trusted_certificates(name) if entry not in former])
-    elif name == _rotation.SERVICE_ACCOUNT and (key := store.read_key(_authority.SIGNING_KEY)):
+        signing = store.certificates(f"{name}/{_authority.CERTIFICATE}")[:1]
+        new = store.certificates(f"{name}/{_authority.NEXT_CERTIFICATE}")[:1] or signing
+        old = [*signing, *store.certificates(f"{name}/{_authority.FORMER}")]
+        further = [entry for entry in store.trusted_certificates(name) if entry not in (*new, *old)]
+        path, wanted, dropped = BUNDLES[name], store.trusted(name), _x509.bundle_pem([*new, *further])
+    elif name == _rotation.SERVICE_ACCOUNT and (
+        key := store.read_key(_authority.NEXT_SIGNING_KEY) or store.read_key(_authority.SIGNING_KEY)
+    ):
         path, wanted, dropped = _host_files.PUBLIC_KEYS, store.service_account_trusted(), _x509.public_pem(key.public_key())
     else:
-        return False
-    return dropped != wanted and _digest_on_host(master, path) == _digest(dropped)
+        return None
+    return None if dropped == wanted else (path, dropped)
+
+
+def _signing_key(master: Observation) -> str:
+    """Digest of the key that signs tokens. Empty if the two copies on a master differ, because one of them is only damaged."""
+    digest = _digest_on_host(master, _host_files.SIGNING_KEY)
+    return digest if digest == _digest_on_host(master, _host_files.CONTROLLER_SIGNING_KEY) else ""
+
+
+def _encryption_key(master: Observation) -> str:
+    names = ((master.get("components") or {}).get(_host_files.API_SERVER) or {}).get("named_keys")
+    return str(names[0]) if names else ""
 
 
 def _digest_on_host(observation: Observation, path: str) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime
+import shutil
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -74,7 +75,7 @@ def test_authority_counts_as_expired_if_it_cannot_renew_expired_certificates(
     key = store.signer("etcd")[1]
     begin, life = datetime.datetime.now(tz=datetime.timezone.utc) - datetime.timedelta(days=1), datetime.timedelta(days=1, hours=hours)
     # The authority is older than its certificates.
-    issuer = _x509.make_authority("etcd", key, days=9, now=begin)
+    issuer = _x509.make_authority(common_name(store, "etcd"), key, days=9, now=begin)
     leaf = _x509.sign(_x509.Subject("m1"), key.public_key(), issuer=issuer, key=key, life=life, now=begin)
     cluster.hosts.observations["m1"]["certificates"]["/etc/etcd/pki/server.crt"]["pem"] = _x509.bundle_pem([leaf])
     if lost:
@@ -82,6 +83,18 @@ def test_authority_counts_as_expired_if_it_cannot_renew_expired_certificates(
     result = cluster.act("add", "etcd", "front_proxy")
     assert result["expired"] == expired
     assert result["next"] == {"etcd": "drop" if expired else "use", "front_proxy": "use"}
+
+
+@pytest.mark.parametrize(("name", "words"), [("etcd", "certificates of other CAs"), ("encryption", "is older than the cluster")])
+def test_outdated_copy_is_refused_before_anything_stops(cluster: Cluster, tmp_path: Path, name: str, words: str) -> None:
+    copy = shutil.copytree(cluster.directory, tmp_path / "copy")
+    for stage in ("add", "use", "drop", "end"):
+        cluster.run(stage, name)
+    cluster.directory = copy
+    before = cluster.files()
+    for check_mode in (True, False):
+        assert words in cluster.act("add", name, check_mode=check_mode)["msg"]
+    assert cluster.files() == before
 
 
 def test_unreachable_host_is_an_error(cluster: Cluster) -> None:
@@ -208,9 +221,15 @@ def test_ca_that_cannot_sign_is_replaced(cluster: Cluster, damage: Callable[[Pat
     assert not (cluster.directory / "rotation.json").exists()
 
 
+def common_name(store: _authority.AuthorityStore, name: str) -> str:
+    """A copy of an authority needs its name, or the certificates of the hosts are of another one."""
+    return str(next(iter(store.signer(name)[0].subject)).value)
+
+
 def expire(directory: Path, name: str) -> None:
     long_ago = datetime.datetime.now(tz=datetime.timezone.utc) - datetime.timedelta(days=20)
-    certificate = _x509.make_authority(name, _authority.AuthorityStore(str(directory)).signer(name)[1], days=10, now=long_ago)
+    store = _authority.AuthorityStore(str(directory))
+    certificate = _x509.make_authority(common_name(store, name), store.signer(name)[1], days=10, now=long_ago)
     for file in ("ca.crt", "trusted.crt"):
         (directory / name / file).write_text(_x509.bundle_pem([certificate]), encoding="ascii")
 

@@ -24,7 +24,9 @@ class Hosts:
         self.topology: dict[str, Any] = {
             "run": "7",
             "in_use": list(KINDS),
-            "hosts": {name: {"kinds": kinds} for name, kinds in KINDS.items()},
+            "masters": [name for name, kinds in KINDS.items() if "master" in kinds],
+            "name": "kubernetes",
+            "hosts": {name: {"kinds": kinds, "address": f"192.0.2.{number}"} for number, (name, kinds) in enumerate(KINDS.items(), 1)},
             "flannel_store": "kubernetes",
             "api": {"balanced": True},
         }

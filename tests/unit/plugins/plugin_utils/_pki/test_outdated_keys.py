@@ -8,7 +8,13 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _host_files, _outdated_keys, _rotation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _authority,
+    _authority_apply,
+    _host_files,
+    _outdated_keys,
+    _rotation,
+)
 
 from .hosts import SETTINGS, Hosts
 
@@ -24,6 +30,9 @@ def masters(hosts: Hosts) -> dict[str, Any]:
         ("service_account", "use", "another key signs tokens"),
         ("service_account", "drop", "the rotation of service_account is finished"),
         ("encryption", "add", "another key encrypts Secrets"),
+        ("encryption", "use", "another key encrypts Secrets"),
+        ("kubernetes", "use", "the rotation of kubernetes is finished"),
+        ("etcd", "use", "the rotation of etcd is finished"),
         ("kubernetes", "drop", "the rotation of kubernetes is finished"),
         ("etcd", "drop", "the rotation of etcd is finished"),
     ],
@@ -53,3 +62,39 @@ def test_single_master_with_other_keys_is_left_to_the_run(tmp_path: Path, observ
     for path in paths:
         hosts.observations["m1"]["files"][path]["digest"] = "other"
     _outdated_keys.refuse(hosts.store(), {name: hosts.observations[name] for name in observed})
+
+
+@pytest.mark.parametrize("name", ["kubernetes", "service_account", "encryption"])
+def test_rotation_that_is_killed_at_any_write_is_not_refused(tmp_path: Path, name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    hosts = Hosts(tmp_path / "pki")
+    write = _authority_apply.AuthorityMaker.write
+
+    def write_and_check(maker: _authority_apply.AuthorityMaker, file: str, content: bytes) -> None:
+        write(maker, file, content)
+        _outdated_keys.refuse(hosts.store(), masters(hosts))
+
+    monkeypatch.setattr(_authority_apply.AuthorityMaker, "write", write_and_check)
+    for stage in _rotation.STAGES * 2:
+        rotation = _rotation.Rotation(hosts.store(), SETTINGS)
+        assert rotation.carry_out([name], stage)
+        hosts.apply()
+        _outdated_keys.refuse(hosts.store(), masters(hosts))
+        rotation.end([name])
+
+
+def test_replacement_of_an_expired_ca_is_not_refused(tmp_path: Path) -> None:
+    hosts = Hosts(tmp_path / "pki")
+    _rotation.Rotation(hosts.store(), SETTINGS, expired=["etcd"]).carry_out(["etcd"], _rotation.ADD)
+    _outdated_keys.refuse(hosts.store(), masters(hosts))
+    hosts.apply()
+    _outdated_keys.refuse(hosts.store(), masters(hosts))
+
+
+def test_damaged_former_keys_and_missing_keys_are_no_reason_to_refuse(tmp_path: Path) -> None:
+    hosts = Hosts(tmp_path / "pki")
+    for name in (_authority.FORMER_SIGNING_KEY, _authority.FORMER_ENCRYPTION_KEYS):
+        (hosts.directory / name).write_text("damaged", encoding="utf-8")
+    _outdated_keys.refuse(hosts.store(), masters(hosts))
+    for name in (_authority.SIGNING_KEY, _authority.ENCRYPTION_KEYS):
+        (hosts.directory / name).unlink()
+    _outdated_keys.refuse(hosts.store(), masters(hosts))
