@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import dataclasses
 from collections.abc import Mapping
-from pathlib import PurePosixPath
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _observation
@@ -36,21 +35,27 @@ def decisions(
 
 
 def _seen(observed: Mapping[str, Any], data: str) -> _bootstrap_plan.Observation:
-    # While the data of one member after the other is moved, each has a directory of its own.
-    data = data if data in observed["probes"] else next(path for path in observed["probes"] if path.endswith("/wal"))
     bootstrap = _bootstrap_plan.parse_bootstrap((observed["contents"] or {}).get(BOOTSTRAP) or "")
-    component = observed["components"].get("etcd") or {}
-    unit, directories = component.get("unit") or {}, tuple(component.get("directories") or ())
+    unit = (observed["components"].get("etcd") or {}).get("unit") or {}
     member = observed.get("etcd") or {}
     return dataclasses.replace(
         bootstrap,
-        data=observed["probes"][data] == "filled",
+        data=_has_log(observed["probes"], data),
         running=unit.get("active") in ("active", "activating"),
         started=unit.get("active") == "active",
         cluster_id=member.get("cluster") or "",
         quorum=bool(member.get("quorum")),
-        installed_in=() if any(PurePosixPath(data).is_relative_to(path) for path in directories) else directories,
     )
+
+
+def _has_log(probes: Mapping[str, str], data: str) -> bool:
+    """Whether a host has a write-ahead log. It may have a directory of its own, and etcd's log is always in a folder named wal."""
+    logs = [path for path in probes if path == data or path.endswith("/wal")]
+    if not logs:
+        raise _decision.Refused(
+            f"Nothing was changed. The module host_facts has not checked {data} on every host. Add it to its option probes."
+        )
+    return any(probes[path] == "filled" for path in logs)
 
 
 class ActionModule(_decision.DecisionAction):

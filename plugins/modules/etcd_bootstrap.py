@@ -31,6 +31,7 @@ options:
     description:
       - Directory of etcd's write-ahead log. A host without files there has no data.
       - M(quorate.kubernetes.host_facts) must have checked it with O(quorate.kubernetes.host_facts#module:probes).
+      - A host may have its log elsewhere. So every checked directory that is named C(wal) counts too.
     type: path
     required: true
   token:

@@ -36,7 +36,6 @@ class Observation:
         token: the initial cluster token in its bootstrap file; empty if unknown.
         cluster_id: ID of the cluster that its data belongs to; empty if unknown.
         quorum: whether the member has quorum.
-        installed_in: the directories that the member was installed with, if the inventory names others now.
     """
 
     data: bool
@@ -47,7 +46,6 @@ class Observation:
     token: str = ""
     cluster_id: str = ""
     quorum: bool = False
-    installed_in: tuple[str, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -153,13 +151,11 @@ def _different_clusters(by_cluster: Mapping[str, list[str]], observed: Mapping[s
 
 
 def _running_without_data(observed: Mapping[str, Observation], *, count: int) -> str:
-    """Why healthy members whose data directory looks empty must not join anew. Empty if single members have really lost their data."""
-    empty = {name: one for name, one in sorted(observed.items()) if one.running and one.quorum and not one.data}
-    if moved := [f"{name} with {', '.join(one.installed_in)}" for name, one in empty.items() if one.installed_in]:
-        return (
-            f"Healthy members of etcd run with other directories than those in the inventory: {'; '.join(moved)}. No member was changed. "
-            "Set etcd_data_directory and etcd_log_directory back: they cannot change on a member."
-        )
+    """Why healthy members whose data directory looks empty must not join anew. Empty if single members have really lost their data.
+
+    The preflight has refused a member whose data is still in its former directory.
+    """
+    empty = sorted(name for name, one in observed.items() if one.running and one.quorum and not one.data)
     if len(empty) < _quorum.quorum(count) or any(one.data for one in observed.values()):
         return ""
     return (

@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action.etcd_bootstrap import BOOTSTRAP, decisions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._decision import Refused
 
 LOG = "/var/lib/etcd/member/wal"
 TOPOLOGY: dict[str, Any] = {"run": "now", "etcd": ["m1", "m2"], "masters": ["m1", "m2"], "hosts": {"m1": {}, "m2": {}}}
@@ -60,9 +61,22 @@ def test_no_bootstrap_if_a_master_runs_kubernetes_components(component: str, act
     assert "m1 could not be observed" in decision.reason
 
 
-@pytest.mark.parametrize(("directory", "action"), [("/var/lib/etcd", "join"), ("/var/lib/etc", "refuse"), ("/data/etcd", "refuse")])
-def test_healthy_member_joins_again_only_in_the_directory_that_it_was_installed_with(directory: str, action: str) -> None:
-    second = host(RUNNING, cluster=None, quorum=True)
-    observation = second["ansible_facts"]["host_observation"]
-    observation["probes"][LOG], observation["components"]["etcd"]["directories"] = "absent", {directory: None}
+@pytest.mark.parametrize(
+    ("probes", "action"),
+    [
+        pytest.param({"/srv/etcd/member/wal": "filled"}, "keep", id="its own directory"),
+        pytest.param({"/srv/etcd/member/wal": "absent", "/srv/etcd/member": "filled"}, "join", id="files, but no log"),
+        pytest.param({LOG: "absent", "/srv/log/wal": "filled"}, "keep", id="one of two"),
+    ],
+)
+def test_member_may_have_its_log_in_another_directory(probes: dict[str, str], action: str) -> None:
+    second = host(RUNNING, quorum=True)
+    second["ansible_facts"]["host_observation"]["probes"] = probes
     assert decisions(TOPOLOGY, {"m1": host(RUNNING, quorum=True), "m2": second}, data=LOG, cluster="", token="t")["m2"].action == action
+
+
+def test_host_whose_log_was_not_checked_does_not_count_as_empty() -> None:
+    unchecked = host(RUNNING)
+    unchecked["ansible_facts"]["host_observation"]["probes"] = {}
+    with pytest.raises(Refused, match="has not checked"):
+        decisions(TOPOLOGY, {"m1": unchecked}, data=LOG, cluster="", token="t")

@@ -239,7 +239,6 @@ def test_no_bootstrap_if_a_former_etcd_host_has_data(hosts: list[Optional[Observ
 
 
 LOOKS_EMPTY = dataclasses.replace(HEALTHY_A, data=False, cluster_id="")
-MOVED = dataclasses.replace(LOOKS_EMPTY, installed_in=("/var/lib/etcd",))
 
 
 @pytest.mark.parametrize(
@@ -247,8 +246,6 @@ MOVED = dataclasses.replace(LOOKS_EMPTY, installed_in=("/var/lib/etcd",))
     [
         pytest.param([LOOKS_EMPTY] * 3, "refuse refuse refuse", id="all look empty"),
         pytest.param([LOOKS_EMPTY], "refuse", id="the only member looks empty"),
-        pytest.param([HEALTHY_A, HEALTHY_A, MOVED], "refuse refuse refuse", id="one has another directory"),
-        pytest.param([None, None, MOVED], "refuse", id="another directory, with a limit"),
         pytest.param([HEALTHY_A, HEALTHY_A, LOOKS_EMPTY], "keep keep join", id="one has lost its data"),
         pytest.param([None, None, LOOKS_EMPTY], "join", id="one has lost its data, with a limit"),
     ],
