@@ -13,7 +13,7 @@ argument_specs:
     options:
       smoke_test_sample:
         description:
-          - Largest number of nodes that get pods, from 2 to 100. On a larger cluster, each run takes another sample.
+          - Largest number of nodes that get pods, at least 2. On a larger cluster, each run takes another sample.
         type: int
         default: 10
       smoke_test_cordoned:
