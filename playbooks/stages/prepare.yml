@@ -1,4 +1,7 @@
 ---
+- name: Find the expelled hosts
+  import_playbook: denials.yml
+
 - name: Fetch what the hosts lack
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
   strategy: ansible.builtin.linear

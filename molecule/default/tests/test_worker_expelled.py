@@ -128,9 +128,10 @@ def test_denial_outlives_a_missing_record(
     tmp_path: Path,
 ) -> None:
     outdated = inventories.link_inventory(inventory, tmp_path / "outdated", exclude=["expelled_hosts.txt"])
-    refused_run = run_playbook("site", inventory=outdated)
-    assert refused_run.code != 0
-    assert f"lacks their lines: {compromised} expelled at" in refused_run.flat_output.replace("\\n", " "), refused_run.last_lines
+    for limit in ((), (f"--limit={compromised}",)):
+        refused_run = run_playbook("site", *limit, inventory=outdated)
+        assert refused_run.code != 0
+        assert f"lacks their lines: {compromised} expelled at" in refused_run.flat_output.replace("\\n", " "), refused_run.last_lines
 
     copy = inventories.inventory_with_groups(outdated, tmp_path / "copy", {"workers": group_hosts("workers")[:-1]})
     master, path = group_hosts("masters")[0], "/etc/kubernetes/kube-apiserver/authorization.yaml"

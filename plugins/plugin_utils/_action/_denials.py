@@ -8,6 +8,7 @@ Only masters are believed. A compromised worker could otherwise lock other hosts
 
 from __future__ import annotations
 
+import base64
 import dataclasses
 import time
 from collections.abc import Collection, Iterable, Mapping
@@ -65,7 +66,7 @@ def find(variables: Mapping[str, Any], store: _authority.AuthorityStore, *, file
     topology, hostvars, now = variables.get("cluster_topology") or {}, variables.get("hostvars") or {}, time.time()
     masters = topology.get("masters") or ()
     observed = _observation.of_hosts(masters, hostvars, run=_observation.run_of(variables)).values()
-    texts = [*files, *((one.get("contents") or {}).get(_authorization.PATH) or "" for one in observed)]
+    texts = [*files, _outside_the_limit(variables), *((one.get("contents") or {}).get(_authorization.PATH) or "" for one in observed)]
     denied = [one for text in texts for one in _authorization.denials(text)]
     folder = str(topology.get("directory") or "")
     of_topology = _expulsion.parse("\n".join((topology.get("expelled") or {}).values()))
@@ -74,6 +75,14 @@ def find(variables: Mapping[str, Any], store: _authority.AuthorityStore, *, file
     unrecorded = _expulsion.missing(recorded, denied, now=now, **_times(store, now=now)) if denied else []
     valid = sorted([*_expulsion.unexpired(recorded, now=now), *unrecorded], key=lambda one: (one.host, one.end))
     return Denials(folder, {one.host: str(one) for one in valid}, tuple(unrecorded))
+
+
+def _outside_the_limit(variables: Mapping[str, Any]) -> str:
+    """The authorization file that the stage denials has read from a master, in a run that observes none."""
+    try:
+        return base64.b64decode((variables.get("__denials_read") or {}).get("content") or "").decode("utf-8", "replace")
+    except (TypeError, ValueError):
+        return ""
 
 
 def _times(store: _authority.AuthorityStore, *, now: float) -> dict[str, str]:

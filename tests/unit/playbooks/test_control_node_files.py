@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import base64
+import json
 import os
 import shutil
 import subprocess
 import sys
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
@@ -14,6 +17,7 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _authorization
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply
+from tests.unit.playbooks.test_reboot import FAKE_CONNECTION
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -22,10 +26,13 @@ def role(name: str, tasks: str) -> dict[str, Any]:
     return {"import_role": {"name": f"quorate.kubernetes.{name}", "tasks_from": tasks}}
 
 
+def denial(host: str) -> str:
+    return f"# {host} expelled at 2026-11-21T12:00:00Z, its certificates end by 2999-11-21T12:00:00Z\n"
+
+
 def refusing(host: str) -> dict[str, Any]:
     """A task that makes all hosts look like masters that refuse a host."""
-    line = f"{host} expelled at 2026-11-21T12:00:00Z, its certificates end by 2999-11-21T12:00:00Z"
-    observation = {"run": "{{ cluster_topology.run }}", "contents": {_authorization.PATH: f"# {line}\n"}}
+    observation = {"run": "{{ cluster_topology.run }}", "contents": {_authorization.PATH: denial(host)}}
     return {"set_fact": {"host_observation": observation, "cacheable": True}}
 
 
@@ -33,15 +40,23 @@ AUTHORITIES = {**role("pki", "authorities"), "run_once": True}
 KUBECONFIG = {**role("pki", "kubeconfig"), "run_once": True}
 
 
-def run(inventory: Path, *tasks: dict[str, Any], network: str = "192.0.2") -> tuple[int, str]:
+def run(
+    inventory: Path, *tasks: dict[str, Any], network: str = "192.0.2", between: Sequence[dict[str, Any]] = (), options: Sequence[str] = ()
+) -> tuple[int, str]:
     groups = {"masters": {"m1": {"ansible_host": f"{network}.1"}}, "workers": {"w1": {"ansible_host": f"{network}.2"}}}
     inventory.write_text(yaml.safe_dump({name: {"hosts": hosts} for name, hosts in groups.items()}), encoding="utf-8")
     plays = [{"hosts": "localhost:all", "tasks": [role("cluster", "check")]}, {"hosts": "all", "tasks": list(tasks)}]
     folder = inventory.parent.parent
-    (folder / "play.yml").write_text(yaml.safe_dump([{**play, "gather_facts": False} for play in plays]), encoding="utf-8")
+    content = [{**plays[0], "gather_facts": False}, *between, {**plays[1], "gather_facts": False}]
+    (folder / "play.yml").write_text(yaml.safe_dump(content), encoding="utf-8")
     done = subprocess.run(
-        [sys.executable, "-m", "ansible", "playbook", "-i", str(inventory), "play.yml"],
-        env={**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"), "ANSIBLE_SSH_EXECUTABLE": "false"},
+        [sys.executable, "-m", "ansible", "playbook", "-i", str(inventory), "play.yml", *options],
+        env={
+            **os.environ,
+            "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"),
+            "ANSIBLE_SSH_EXECUTABLE": "false",
+            "ANSIBLE_PIPELINING": "1",
+        },
         cwd=folder,
         stdin=subprocess.DEVNULL,
         capture_output=True,
@@ -85,3 +100,33 @@ def test_expelled_host_in_an_inventory_without_the_record_is_refused(folder: Pat
     assert code != 0
     assert "The masters refuse hosts of the inventory" in output
     assert not (folder / "expelled_hosts.txt").exists()
+
+
+@pytest.mark.parametrize(
+    ("observed", "answer", "asked", "refused"),
+    [
+        pytest.param(["w1"], {"content": base64.b64encode(denial("w1").encode()).decode()}, True, True, id="expelled"),
+        pytest.param(["w1"], {"failed": True, "msg": "file not found"}, True, False, id="a new master"),
+        pytest.param(["w1"], {"content": "x"}, True, False, id="a damaged answer"),
+        pytest.param(["m1", "w1"], {}, False, False, id="a master was observed"),
+    ],
+)
+def test_run_without_masters_asks_one_for_the_expelled_hosts(
+    folder: Path, tmp_path: Path, observed: list[str], answer: dict[str, Any], asked: bool, refused: bool
+) -> None:
+    plugins = tmp_path / "connection_plugins"
+    plugins.mkdir()
+    results = {"hosts": {"192.0.2.1": "m1", "192.0.2.2": "w1"}, "modules": {"slurp": answer}, "lost": ""}
+    for name, text in {"fake.py": FAKE_CONNECTION, "results.json": json.dumps(results), "log": ""}.items():
+        (plugins / name).write_text(text, encoding="utf-8")
+    decide = {
+        "set_fact": {"__cluster_plan": "{{ hostvars.localhost.__cluster_plan | combine(changed, recursive=true) }}"},
+        "vars": {"changed": {"survey": {"hosts": observed, "masters": ["m1"]}}},
+        "delegate_to": "localhost",
+        "delegate_facts": True,
+    }
+    stage = [{"hosts": "w1", "gather_facts": False, "tasks": [decide]}, {"import_playbook": str(ROOT / "playbooks/stages/denials.yml")}]
+    options = [f"--limit={','.join(observed)}", "--connection=fake", "--extra-vars=ansible_python_interpreter=/usr/bin/python3"]
+    code, output = run(folder / "hosts.yml", AUTHORITIES, between=stage, options=options)
+    assert (code != 0, "The masters refuse hosts of the inventory" in output) == (refused, refused), output
+    assert (plugins / "log").read_text(encoding="utf-8") == "m1: slurp\n" * asked
