@@ -147,19 +147,22 @@ class Reader:
                 host.problems += _not_computed(connection, str(error), expression=raw[connection], context=context)
         if not self._again:
             # Facts that shadow a variable were refused before. The others are no settings, whatever their names look like.
-            self._others(host, raw, facts=_facts.injected(self._hostvars, name))
+            self._others(host, raw, evaluator=evaluator, facts=_facts.injected(self._hostvars, name))
         return host
 
-    def _others(self, host: _Host, raw: Mapping[str, Any], *, facts: Collection[str]) -> None:
+    def _others(self, host: _Host, raw: Mapping[str, Any], *, evaluator: _expressions.Evaluator, facts: Collection[str]) -> None:
         foreign = _variables.foreign_patterns(host.values, known=self._known)
         for variable, value in raw.items():
             is_result = isinstance(value, Mapping) and "changed" in value
             if variable in self._known.specs or variable in facts or variable.startswith("ansible_") or is_result:
                 continue
-            if variable not in _other_tools.NAMES:
+            if not _other_tools.is_setting(variable, groups=raw.get("group_names", ())):
                 host.values[variable] = None  # keep the name, because it can be a misspelled variable of a role
             elif not _variables.is_foreign(variable, foreign) and not self._size_problem(value):
-                host.of_other_tools[variable] = plain(value) if _expressions.is_plain(value) else "(an expression)"
+                try:
+                    host.of_other_tools[variable] = self._evaluate(value, evaluator).value
+                except _expressions.ExpressionError:
+                    host.of_other_tools[variable] = "(an expression)"
 
     def _variable(self, host: _Host, name: str, raw: Any, *, evaluator: _expressions.Evaluator, context: Mapping[str, Any]) -> None:
         host.given.add(name)

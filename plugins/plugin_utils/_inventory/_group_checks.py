@@ -137,7 +137,9 @@ def _misspelt_groups(inventory: Inventory) -> Iterator[Problem]:
         meant = meant_group(name) or ("" if inventory.groups.get(common) else common)
         if not meant or any(fnmatch.fnmatchcase(name, pattern) for pattern in foreign):
             continue
-        lost = sorted(set(inventory.groups[name]) - set(inventory.group(meant)))
+        # Without a group etcd, the masters are the members.
+        is_stacked = meant == "etcd" and inventory.group(name) == inventory.named_members
+        lost = [] if is_stacked else sorted(set(inventory.groups[name]) - set(inventory.group(meant)))
         if lost:
             yield Problem(
                 place=f"group {show_name(name)}",

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import address
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import address, node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
@@ -46,26 +46,63 @@ VARIABLES = _by_name(
         "cluster_service_network": "SERVICE_CIDR cluster_service_cidr cluster_service_subnet kube_service_addresses service_cidr service_subnet",
         "cluster_version": "K8S_VER cluster_kubernetes_version k3s_version k8s_version kube_version kubernetes_version rke2_version",
         "container_runtime_name": "CONTAINER_RUNTIME container_manager container_runtime",
-        "container_runtime_registries": "INSECURE_REG containerd_registries_mirrors registries_config_yaml",
+        "container_runtime_registries": "INSECURE_REG containerd_registries containerd_registries_mirrors registries_config_yaml",
         "etcd_data_directory": "ETCD_DATA_DIR etcd_data_dir",
         "etcd_log_directory": "ETCD_WAL_DIR etcd_wal_dir",
         "etcd_quota_bytes": "etcd_quota_backend_bytes",
         "flannel_backend": "FLANNEL_BACKEND flannel_backend_type",
         "masters_admission_plugins": "kube_apiserver_enable_admission_plugins",
-        "masters_api_server_flags": "apiserver_extra_args extra_server_args kube_kubeadm_apiserver_extra_args",
+        "masters_api_server_flags": "NODE_PORT_RANGE apiserver_extra_args extra_server_args kube_apiserver_feature_gates "
+        "kube_apiserver_node_port_range kube_feature_gates kube_kubeadm_apiserver_extra_args server_config_yaml",
         "masters_authentication_config": "kube_oidc_url",
-        "masters_controller_manager_flags": "kube_kubeadm_controller_extra_args",
+        "masters_controller_manager_flags": "NODE_CIDR_LEN kube_kubeadm_controller_extra_args kube_network_node_prefix",
         "masters_scheduler_flags": "kube_kubeadm_scheduler_extra_args",
         "workers_kube_proxy_mode": "PROXY_MODE kube_proxy_mode",
-        "workers_kubelet_config": "MAX_PODS kubelet_config_extra_args kubelet_max_pods",
-        "workers_kubelet_flags": "extra_agent_args kubelet_custom_flags kubelet_extra_args",
+        "workers_kubelet_config": "MAX_PODS kubelet_config_extra_args kubelet_feature_gates kubelet_max_pods",
+        "workers_kubelet_flags": "agent_config_yaml extra_agent_args kubelet_custom_flags kubelet_extra_args",
     }
 )
-NETWORK_PLUGINS = ("CLUSTER_NETWORK", "kube_network_plugin")
+COMMON_VARIABLES = _by_name(
+    {
+        "cluster_api_endpoint": "api_endpoint",
+        "cluster_api_port": "api_port",
+        "cluster_domain": "dns_domain",
+        "cluster_versions": "containerd_version etcd_version flannel_version",
+    }
+)
+"""Variables that mean one of ours only on a host in one of C(INSTALLER_GROUPS). Other inventories have them for other things."""
+INSTALLER_GROUPS = frozenset(("k3s_cluster", "kube_control_plane", "kube_master", "kube_node"))
+
+FIXED = _by_name(
+    {
+        "the pod network is always flannel": "CLUSTER_NETWORK kube_network_plugin",
+        "the networks are IPv4 only": "enable_dual_stack_networks ipv6_stack",
+        "a node is named after its host in the inventory": "k8s_nodename kube_override_hostname",
+    }
+)
+"""Settings that the collection does not have, each with what it does instead."""
+
+HARMLESS = _by_name(
+    {
+        "110": "MAX_PODS kubelet_max_pods",
+        "24": "NODE_CIDR_LEN kube_network_node_prefix",
+        "30000-32767": "NODE_PORT_RANGE kube_apiserver_node_port_range",
+        "false": "enable_dual_stack_networks ipv6_stack",
+        "flannel": "CLUSTER_NETWORK kube_network_plugin",
+        "podman": "container_runtime",
+    }
+)
+"""Values that ask for what is built anyway, or that cannot be meant for Kubernetes."""
+
 ADDRESSES = ("ip", "access_ip")
-NAMES = frozenset((*VARIABLES, *NETWORK_PLUGINS, *ADDRESSES))
+NAMES = frozenset((*VARIABLES, *FIXED, *ADDRESSES))
 
 KEEP = "If it belongs to something else, add it to cluster_foreign_variables"
+
+
+def is_setting(name: str, *, groups: Collection[str]) -> bool:
+    """Whether a variable of a host in these groups is a setting of another installer."""
+    return name in NAMES or (name in COMMON_VARIABLES and not INSTALLER_GROUPS.isdisjoint(groups))
 
 
 def problems(inventory: Inventory, *, found: Mapping[str, Mapping[str, Any]], given: Mapping[str, Collection[str]]) -> Iterator[Problem]:
@@ -73,28 +110,32 @@ def problems(inventory: Inventory, *, found: Mapping[str, Mapping[str, Any]], gi
 
     Args:
         inventory: the inventory.
-        found: for each host, its variables with one of C(NAMES). Their expressions are not evaluated.
-        given: for each host, the names of our variables that it sets. Whoever sets ours knows about the other one.
+        found: for each host, its settings of other installers.
+        given: for each host, the names of our variables that it sets. Whoever sets ours, for any host, knows about the other one.
     """
+    chosen = {name for names in given.values() for name in names}
     for host in inventory.hosts:
         for name, value in found.get(host, {}).items():
-            ours = VARIABLES.get(name, "")
-            if value in (None, "", [], {}):
-                continue
-            if name in NETWORK_PLUGINS and value != "flannel":
-                what = f"{name} is a setting of another installer and would have no effect: the pod network is always flannel"
-                yield Problem(hosts=(host,), what=what, remedy=f"Remove it. {KEEP}")
-            elif name in ADDRESSES and "node_address" not in given[host] and address(str(value)) and value != inventory.address(host):
+            if name not in ADDRESSES:
+                ours = VARIABLES.get(name) or COMMON_VARIABLES.get(name, "")
+                if ours not in chosen and value not in (None, "", [], {}) and not _is_harmless(inventory, host, name=name, value=value):
+                    what = f"{name} is a setting of another installer and would have no effect{'' if ours else ': ' + FIXED[name]}"
+                    yield Problem(hosts=(host,), what=what, remedy=f"Set {ours} instead. {KEEP}" if ours else f"Remove it. {KEEP}")
+            elif "node_address" not in given[host] and address(str(value)) and value != inventory.address(host):
                 yield Problem(
                     hosts=(host,),
                     what=f"{name} is {show(value)} and would have no effect: the node could get another address",
                     remedy=f'Set node_address to the address that the other nodes use, such as node_address: "{{{{ {name} }}}}". {KEEP}',
                 )
-            elif ours and ours not in given[host] and not _is_default(inventory, ours, value):
-                what = f"{name} is a setting of another installer and would have no effect"
-                yield Problem(hosts=(host,), what=what, remedy=f"Set {ours} instead. {KEEP}")
 
 
-def _is_default(inventory: Inventory, ours: str, value: Any) -> bool:
-    default = {**inventory.defaults, **inventory.host_defaults}.get(ours)
-    return str(value).removeprefix("v") == str(default) or default == {"Type": value}
+def _is_harmless(inventory: Inventory, host: str, *, name: str, value: Any) -> bool:
+    """Whether the cluster is as this setting asks."""
+    if name in ("k8s_nodename", "kube_override_hostname"):
+        return node_name(str(value)) == node_name(host)
+    if name == "api_endpoint":
+        return any(value in (master, inventory.connection(master), inventory.address(master)) for master in inventory.masters)
+    ours = VARIABLES.get(name) or COMMON_VARIABLES.get(name, "")
+    default = inventory.defaults.get(ours, inventory.host_defaults.get(ours))
+    # A version may start with v, and a domain may end with a dot.
+    return str(value).lower().removeprefix("v").removesuffix(".") in (HARMLESS.get(name), str(default)) or default == {"Type": value}

@@ -173,9 +173,10 @@ def _meant(name: str, *, known: Declared) -> str:
 
 
 def _abbreviates(words: list[str], ours: list[str]) -> bool:
-    """Whether these are our words in another order, or their beginnings, as in pki_dir."""
+    """Whether these are our words in another order, or their beginnings, as in pki_dir. A time is no timeout."""
     return sorted(words) == sorted(ours) or (
-        len(words) == len(ours) and all(word == our or (len(word) > 2 and our.startswith(word)) for word, our in zip(words, ours))
+        len(words) == len(ours)
+        and all(word == our or (len(word) > 2 and word != "time" and our.startswith(word)) for word, our in zip(words, ours))
     )
 
 

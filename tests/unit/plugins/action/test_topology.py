@@ -604,3 +604,9 @@ def test_hosts_without_a_file_need_a_place_for_the_cas(playbook: Playbook, tmp_p
     assert_refused(playbook.run({}, playbook=play), "all hosts: no host comes from an inventory file")
     run = playbook.run({}, "-e", f"pki_directory={tmp_path}/own/pki", playbook=play)
     assert run.topologies["m1"]["places"] == [f"{tmp_path}/own/admin.kubeconfig", f"{tmp_path}/own"], run.output
+
+
+def test_expressions_in_settings_of_other_installers_are_evaluated(playbook: Playbook) -> None:
+    given = {"ip": "{{ private | default(ansible_host) }}", "kube_version": "v{{ cluster_version }}", "dns_domain": "example.com"}
+    run = playbook.run({**GOOD, "workers": hosts("w1", w1={"private": "198.51.100.1"}), "all": {"vars": given}})
+    assert_refused(run, 'host w1: ip is "198.51.100.1" and would have no effect')

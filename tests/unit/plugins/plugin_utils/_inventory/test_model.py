@@ -31,6 +31,7 @@ def problems_of(cluster: Inventory) -> list[str]:
     [
         pytest.param({"masters": "a", "workers": "a"}, id="one host"),
         pytest.param({"masters": "a b c", "workers": "d"}, id="stacked"),
+        pytest.param({"masters": "a b c", "workers": "d", "kube_etcd": "a b c"}, id="stacked, by the group of another tool"),
         pytest.param({"masters": "a b", "workers": "c", "etcd": "d e f"}, id="external, two masters"),
         pytest.param({"masters": "a b c", "workers": "d", "etcd": "", "etcd_spares": "e"}, id="empty group etcd, one spare"),
         pytest.param(

@@ -10,7 +10,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _other_tools
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
-INVENTORY = Inventory(groups={"masters": ["a"]}, variables={}, connections={"a": "192.0.2.1"}, defaults={"cluster_version": "1.37.1"})
+DEFAULTS = {"cluster_version": "1.37.1", "cluster_domain": "cluster.local"}
+INVENTORY = Inventory(groups={"masters": ["a"]}, variables={}, connections={"a": "192.0.2.1"}, defaults=DEFAULTS)
 
 
 @pytest.mark.parametrize(
@@ -20,6 +21,14 @@ INVENTORY = Inventory(groups={"masters": ["a"]}, variables={}, connections={"a":
         pytest.param({"SERVICE_CIDR": "10.68.0.0/16"}, [], "Set cluster_service_network", id="kubeasz"),
         pytest.param({"kube_version": "v1.37.1"}, [], "", id="same as the default"),
         pytest.param({"kube_version": "v1.36.4"}, ["cluster_version"], "", id="ours is set too"),
+        pytest.param({"CLUSTER_DNS_DOMAIN": "cluster.local.", "MAX_PODS": 110, "ipv6_stack": False}, [], "", id="what is built anyway"),
+        pytest.param({"MAX_PODS": 250}, [], "Set workers_kubelet_config", id="more pods"),
+        pytest.param({"ipv6_stack": True}, [], "Remove it", id="IPv6"),
+        pytest.param({"k8s_nodename": "master-01"}, [], "Remove it", id="other name of the node"),
+        pytest.param({"k8s_nodename": "a"}, [], "", id="same name of the node"),
+        pytest.param({"api_endpoint": "192.0.2.100"}, [], "Set cluster_api_endpoint", id="virtual address"),
+        pytest.param({"api_endpoint": "192.0.2.1"}, [], "", id="endpoint is a master"),
+        pytest.param({"container_runtime": "podman"}, [], "", id="no runtime of Kubernetes"),
         pytest.param({"extra_server_args": ""}, [], "", id="empty"),
         pytest.param({"kube_network_plugin": "calico"}, [], "Remove it", id="other network"),
         pytest.param({"kube_network_plugin": "flannel"}, [], "", id="flannel"),
@@ -36,4 +45,13 @@ def test_problems(found: dict[str, Any], given: list[str], remedy: str) -> None:
 
 
 def test_no_name_of_another_tool_is_one_of_ours() -> None:
-    assert _other_tools.NAMES.isdisjoint(_expressions.known().specs)
+    assert {*_other_tools.NAMES, *_other_tools.COMMON_VARIABLES}.isdisjoint(_expressions.known().specs)
+
+
+def test_ours_may_be_set_only_for_the_hosts_that_need_it() -> None:
+    given = {"a": [], "e": ["etcd_data_directory"]}
+    assert list(_other_tools.problems(INVENTORY, found={"a": {"etcd_data_dir": "/srv/etcd"}}, given=given)) == []
+
+
+def test_common_names_count_only_in_the_groups_of_an_installer() -> None:
+    assert [_other_tools.is_setting("dns_domain", groups=[group]) for group in ("kube_node", "workers")] == [True, False]

@@ -221,3 +221,8 @@ def test_invalid_list_of_foreign_variables_is_reported() -> None:
 )
 def test_empty_values_that_mean_the_default(name: str, spec: dict[str, Any], value: Any, *, expected: bool) -> None:
     assert _variables.Declared(specs={name: spec}, roles=()).means_default(name, value) is expected
+
+
+def test_a_word_of_its_own_is_no_abbreviation() -> None:
+    known = _variables.Declared(specs={"reboot_timeout": {}}, roles=("reboot",))
+    assert [_variables.unknown(name, known=known) is None for name in ("reboot_time", "reboot_timeo")] == [True, False]
