@@ -5,12 +5,14 @@
 
 from __future__ import annotations
 
+import ipaddress
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import network, node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
+from ansible_collections.quorate.kubernetes.plugins.module_utils._settings import merge
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _label_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._unit_arguments import scalar
@@ -42,8 +44,11 @@ SANDBOXED = {
     SCHEDULER: "masters_scheduler_unit_template",
 }
 
+# Flags that name a file which has to exist. A component can write into the private /tmp of its unit.
+READS_FILE = re.compile(r"(?!log-).*(file|config)")
+
 # With a configuration file, kube-proxy reads only these flags.
-PROXY_READS = re.compile(r"config|hostname-override|v|vmodule|log.*|master|cleanup|init-only|feature-gates")
+PROXY_READS = re.compile(r"config|hostname-override|v|vmodule|log.*|master|cleanup|init-only")
 SCHEDULER_IGNORES = re.compile(r"kubeconfig|profiling|contention-profiling|kube-api-.*")
 
 LOOPBACK_TOO = ("0.0.0.0", "::", "127.0.0.1")  # noqa: S104 - compared only
@@ -66,7 +71,7 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
 
 
 def warnings(inventory: Inventory) -> list[str]:
-    """Flags that a component accepts and ignores, because the collection gives it a configuration file."""
+    """Settings that a component accepts, but that are likely mistakes. It ignores some flags, because it has a configuration file."""
     found = set()
     for host in inventory.hosts:
         own = _Host(inventory, host)
@@ -77,6 +82,12 @@ def warnings(inventory: Inventory) -> list[str]:
     return [
         f"{show(name)} in {variable} has no effect, because the component has a configuration file. Use {variable.removesuffix('flags')}config."
         for variable, name in sorted(found)
+    ] + [
+        f"{place} turns leader election off, so the masters work against each other. Keep it on."
+        for place in sorted(
+            {place for host in inventory.masters for place, flags in _elections(_Host(inventory, host)) if flags["leader-elect"] == "false"}
+        )
+        if len(inventory.masters) > 1
     ]
 
 
@@ -116,7 +127,7 @@ def _hidden(host: _Host, roles: tuple[str, ...]) -> Findings:
         if variable == "etcd_snapshot_directory" and not host.given("etcd_snapshot_schedule"):
             continue
         paths = (
-            {f"{name} in {variable}": path for name, path in host.flags(variable).items()}
+            {f"{name} in {variable}": path for name, path in host.flags(variable).items() if READS_FILE.fullmatch(name)}
             if isinstance(value, Mapping)
             else {variable: value}
         )
@@ -138,13 +149,16 @@ def _dashes(host: _Host, *variables: str) -> Findings:
                 )
 
 
-def _differs(host: _Host, variable: str, flag: str, *, setting: str) -> Findings:
-    value = host.flags(variable).get(flag)
-    if value and str(host.value(setting)) not in value.split(","):
-        yield (
-            f"{flag} in {variable} is {show(value)}, but the other components use {setting}, which is {show(host.value(setting))}",
-            f"Remove the flag, and set {setting}",
-        )
+def _differs(host: _Host, variable: str, flag: str, *, setting: str) -> tuple[str, str]:
+    value = host.flags(variable)[flag]
+    return (
+        f"{flag} in {variable} is {show(value)}, but the other components use {setting}, which is {show(host.value(setting))}",
+        f"Remove the flag, and set {setting}",
+    )
+
+
+def _ipv4(networks: str) -> ipaddress.IPv4Network | None:
+    return next((parsed for text in networks.split(",") if (parsed := network(text))), None)
 
 
 def _unreachable(place: str, *, port: Any = None, usual: str = "", address: Any = None) -> Findings:
@@ -185,8 +199,12 @@ def _authentication(host: _Host) -> Findings:
 
 def _api_server(host: _Host) -> Findings:
     flags = host.flags(API_SERVER)
-    yield from _differs(host, API_SERVER, "secure-port", setting="cluster_api_port")
-    yield from _differs(host, API_SERVER, "service-cluster-ip-range", setting="cluster_service_network")
+    if flags.get("secure-port") not in (None, str(host.value("cluster_api_port"))):
+        yield _differs(host, API_SERVER, "secure-port", setting="cluster_api_port")
+    # The Services of the API and of DNS have the first and the tenth address. The size of the network does not matter to them.
+    given, services = _ipv4(flags.get("service-cluster-ip-range", "")), network(host.value("cluster_service_network"))
+    if given and services and given.network_address != services.network_address:
+        yield _differs(host, API_SERVER, "service-cluster-ip-range", setting="cluster_service_network")
     yield from _unreachable(f"bind-address in {API_SERVER}", address=flags.get("bind-address"))
     ours = (
         [*ADMISSION_PLUGINS, *(host.given("masters_admission_plugins") or ())] if host.keeps(API_SERVER, "enable-admission-plugins") else []
@@ -200,32 +218,36 @@ def _api_server(host: _Host) -> Findings:
 
 
 def _controllers(host: _Host) -> Findings:
-    yield from _differs(host, CONTROLLERS, "cluster-cidr", setting="cluster_pod_network")
-    yield from _differs(host, CONTROLLERS, "service-cluster-ip-range", setting="cluster_service_network")
-    controllers = host.flags(CONTROLLERS)
-    if controllers.get("allocate-node-cidrs") == "false" and host.value("flannel_store") != "etcd" and "cloud-provider" not in controllers:
-        yield f"allocate-node-cidrs in {CONTROLLERS} is false, but flannel needs the subnet of each node", "Remove the flag"
-    election = host.config("masters_scheduler_config", "leaderElection")
-    keys = {"leaderElect": "leader-elect", "leaseDuration": "leader-elect-lease-duration", "renewDeadline": "leader-elect-renew-deadline"}
-    from_file = {
-        flag: scalar(election[key]) for key, flag in keys.items() if isinstance(election, Mapping) and election.get(key) is not None
-    }
-    for variable, place, flags in (
-        (CONTROLLERS, CONTROLLERS, controllers),
-        (SCHEDULER, f"masters_scheduler_config or {SCHEDULER}", {**from_file, **host.flags(SCHEDULER)}),
-    ):
+    flags = host.flags(CONTROLLERS)
+    if host.value("flannel_store") != "etcd":
+        given, pods = _ipv4(flags.get("cluster-cidr", "")), network(host.value("cluster_pod_network"))
+        if given and pods and not given.subnet_of(pods):
+            yield _differs(host, CONTROLLERS, "cluster-cidr", setting="cluster_pod_network")
+        if flags.get("allocate-node-cidrs") == "false" and "cloud-provider" not in flags:
+            yield f"allocate-node-cidrs in {CONTROLLERS} is false, but flannel needs the subnet of each node", "Remove the flag"
+    for variable in (CONTROLLERS, SCHEDULER):
+        flags = host.flags(variable)
         yield from _unreachable(variable, port=flags.get("secure-port"), usual=HEALTH_PORTS[variable], address=flags.get("bind-address"))
-        lease = flags.get("leader-elect-lease-duration", LEASE)
-        renewal = flags.get("leader-elect-renew-deadline", RENEWAL if host.keeps(variable, "leader-elect-renew-deadline") else "10s")
-        removed = isinstance(election, Mapping) and variable == SCHEDULER and election.get("renewDeadline", RENEWAL) is None
-        if flags.get("leader-elect") == "false":
-            if len(host.inventory.masters) > 1:
-                yield f"{place} turns leader election off, so the masters would work against each other", "Keep leader election on"
-        elif not removed and _seconds(lease) <= _seconds(renewal):
+    for place, flags in _elections(host):
+        lease, renewal = flags["leader-elect-lease-duration"], flags["leader-elect-renew-deadline"]
+        if flags["leader-elect"] != "false" and _seconds(lease) <= _seconds(renewal):
             yield (
                 f"with {place}, the lease of the leader ({show(lease)}) is not longer than its renew deadline ({show(renewal)})",
                 "Set both, and make the lease the longer one",
             )
+
+
+def _elections(host: _Host) -> Iterator[tuple[str, dict[str, str]]]:
+    """The leader election of the controller manager and of the scheduler as flags, each with the variables that set it."""
+    keys = {"leaderElect": "leader-elect", "leaseDuration": "leader-elect-lease-duration", "renewDeadline": "leader-elect-renew-deadline"}
+    ours, of_kubernetes = dict(zip(keys.values(), ("true", LEASE, RENEWAL))), dict(zip(keys.values(), ("true", "15s", "10s")))
+    election = host.config("masters_scheduler_config", "leaderElection")
+    from_file = {flag: election[key] for key, flag in keys.items() if isinstance(election, Mapping) and key in election}
+    for place, flags in (
+        (CONTROLLERS, merge(ours, host.given(CONTROLLERS) or {})),
+        (f"masters_scheduler_config or {SCHEDULER}", merge(ours, from_file, host.flags(SCHEDULER))),
+    ):
+        yield place, {flag: scalar(flags.get(flag, "")) or default for flag, default in of_kubernetes.items()}
 
 
 def _seconds(duration: str) -> float:
@@ -251,7 +273,12 @@ def _node(host: _Host) -> Findings:
         address=flags.get("healthz-bind-address", host.config(config, "healthzBindAddress")),
     )
     domain = flags.get("cluster-domain", host.config(config, "clusterDomain"))
-    if domain and str(domain).rstrip(".") != host.value("cluster_domain"):
+    inventory = host.inventory
+    own_dns = any(
+        inventory.option(master, "addons_coredns") is False or inventory.of(master, "addons_corefile_template", "")
+        for master in inventory.masters
+    )
+    if domain and not own_dns and str(domain).rstrip(".") != host.value("cluster_domain"):
         yield (
             f"{config} or {KUBELET} sets the domain {show(domain)}, but DNS answers for cluster_domain",
             "Remove it, and set cluster_domain",

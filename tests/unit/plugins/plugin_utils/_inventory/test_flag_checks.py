@@ -39,7 +39,8 @@ def inventory(variables: dict[str, Any]) -> Inventory:
         ({API_SERVER: {"audit-webhook-config-file": "/root/hook.yaml"}}, "hides /root"),
         ({CONTROLLERS: {"cluster-cidr": "10.1.0.0/16"}}, "set cluster_pod_network"),
         ({CONTROLLERS: {"allocate-node-cidrs": False}}, "flannel"),
-        ({CONTROLLERS: {"leader-elect": False}}, "leader election"),
+        ({API_SERVER: {"service-cluster-ip-range": "10.32.0.0/16"}}, "set cluster_service_network"),
+        ({CONTROLLERS: {"leader-elect-lease-duration": None}}, "renew deadline"),
         ({CONTROLLERS: {"leader-elect-lease-duration": "15s"}}, "renew deadline"),
         ({SCHEDULER: {"secure-port": 0}}, "10259"),
         ({"masters_scheduler_config": {"leaderElection": {"renewDeadline": "1m"}}}, "renew deadline"),
@@ -69,6 +70,11 @@ def test_contradiction(variables: dict[str, Any], expected: str) -> None:
         {API_SERVER: {"anonymous-auth": True}, "masters_authentication_config": {"anonymous": None}},
         {API_SERVER: {"disable-admission-plugins": "EventRateLimit", "enable-admission-plugins": "NodeRestriction"}},
         {CONTROLLERS: {"leader-elect-lease-duration": "1m30s", "leader-elect-renew-deadline": "80s", "bind-address": "::"}},
+        {API_SERVER: {"service-cluster-ip-range": "10.96.0.0/12"}, CONTROLLERS: {"service-cluster-ip-range": "10.96.0.0/12"}},
+        {API_SERVER: {"audit-log-path": "/tmp/audit.log"}, CONTROLLERS: {"flex-volume-plugin-dir": "/home/kubernetes/flexvolume"}},
+        {CONTROLLERS: {"cluster-cidr": "10.244.0.0/17", "leader-elect": False}},
+        {"masters_scheduler_config": {"leaderElection": {"leaseDuration": "12s", "renewDeadline": None}}},
+        {"workers_kubelet_config": {"clusterDomain": "k8s.local"}, "addons_coredns": False},
         {KUBELET: {"node-labels": "disk=ssd,node.kubernetes.io/rack=1"}},
         {"workers_kube_proxy_config": {"healthzBindAddress": "0.0.0.0:10256"}},
         {"etcd_data_directory": "/homes/etcd", "etcd_snapshot_directory": "/home/a"},
@@ -80,8 +86,15 @@ def test_no_contradiction(variables: dict[str, Any]) -> None:
 
 
 def test_ignored_flags_are_warnings() -> None:
-    found = _flag_checks.warnings(inventory({PROXY: {"proxy-mode": "ipvs", "v": 2}, SCHEDULER: {"profiling": True}}))
-    assert [warning.split()[0] for warning in found] == ['"profiling"', '"proxy-mode"']
+    found = _flag_checks.warnings(
+        inventory({PROXY: {"proxy-mode": "ipvs", "v": 2, "feature-gates": "A=true"}, SCHEDULER: {"profiling": True}})
+    )
+    assert [warning.split()[0] for warning in found] == ['"profiling"', '"feature-gates"', '"proxy-mode"']
+
+
+def test_masters_without_leader_election_are_a_warning() -> None:
+    [warning] = _flag_checks.warnings(inventory({CONTROLLERS: {"leader-elect": False}}))
+    assert warning.startswith(f"{CONTROLLERS} turns leader election off")
 
 
 def test_checks_know_what_the_roles_set() -> None:
