@@ -174,11 +174,7 @@ class ActionModule(ActionBase):
             except AnsibleError:
                 return []
 
-        used = [name for name, members in groups.items() if not variables.keys().isdisjoint(members)]
-        return [
-            *(problem for folder in read for problem in _inventory_files.ignored_file_problems(folder)),
-            *_inventory_files.unread_problems(read=read, others=others, groups=used, hosts=variables, lost=lost),
-        ]
+        return list(_inventory_files.unread_problems(read=read, others=others, groups=groups, hosts=variables, lost=lost))
 
     def _tasks_problem(self, path: str) -> str:
         """Why a path is no tasks file; empty if it is one."""

@@ -19,6 +19,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 KINDS = ("group_vars", "host_vars")
 # Endings of a file that was meant to be read. Other endings, such as .bak and .example, mark a copy.
 MEANT = re.compile(r"(\.(ya?ml|json|ylm|yam|yl|txt|ini|conf|cfg|vars))*", re.IGNORECASE)
+# Kubespray makes the first group itself, so its inventories have group_vars for a group that they do not define.
+WHOLE_CLUSTER = ("k8s_cluster", "k3s_cluster")
 
 
 def vars_folders(sources: Sequence[str]) -> list[str]:
@@ -28,18 +30,31 @@ def vars_folders(sources: Sequence[str]) -> list[str]:
 
 
 def unread_problems(
-    *, read: Collection[str], others: Collection[str], groups: Collection[str], hosts: Collection[str], lost: Callable[[Path], list[str]]
+    *,
+    read: Collection[str],
+    others: Collection[str],
+    groups: Mapping[str, Collection[str]],
+    hosts: Collection[str],
+    lost: Callable[[Path], list[str]],
 ) -> Iterator[Problem]:
-    """Files that set variables of the collection, but that Ansible does not read.
+    """Files with variables for hosts of the cluster that Ansible does not read.
 
     Args:
         read: the folders in which Ansible reads group_vars and host_vars.
         others: further folders in which people expect it to.
-        groups: the groups that have hosts of the cluster.
+        groups: all groups of the inventory, with their hosts.
         hosts: the hosts of the cluster.
         lost: returns the variables of the collection that a file sets, and that no host has with this value.
     """
-    names = {"group_vars": {name.lower(): name for name in groups}, "host_vars": {name.lower(): name for name in hosts}}
+    cluster = set(hosts)
+    ours = {"group_vars": {name for name, members in groups.items() if not cluster.isdisjoint(members)}, "host_vars": cluster}
+    foreign = {"group_vars": set(groups) - ours["group_vars"], "host_vars": set(groups.get("all", ())) - cluster}
+    names = {
+        "group_vars": {**dict.fromkeys(WHOLE_CLUSTER, "all"), **{_folded(name): name for name in ours["group_vars"]}},
+        "host_vars": {_folded(name): host for host in cluster for name in (host.partition(".")[0], host)},
+    }
+    for folder in sorted(read):
+        yield from (problem for kind in KINDS for problem in _shadowed(Path(folder, kind), names=ours[kind]))
     real = {os.path.realpath(Path(folder, kind)) for folder in read for kind in KINDS}
     for folder in sorted({*read, *others}):
         for path in sorted(path for path in Path(folder).glob("[gGhH]*") if path.is_dir()):
@@ -49,19 +64,25 @@ def unread_problems(
             elsewhere = (
                 "" if os.path.realpath(path) in real else f"it reads {kind} only in {Path(min(read, default='the inventory'), kind)}"
             )
-            for file, why in _unread(path, names[kind], elsewhere=elsewhere):
+            for file, why in _unread(path, names[kind], ours=ours[kind], foreign=foreign[kind], elsewhere=elsewhere):
                 if variables := lost(file):
                     what = f"Ansible does not read this file, because {why}. So {show_hosts(variables)} would have no effect"
                     yield Problem(place=str(file), what=what, remedy="Move or rename the file. If it is not needed, remove it")
 
 
-def _unread(folder: Path, names: Mapping[str, str], *, elsewhere: str) -> Iterator[tuple[Path, str]]:
-    """The files for these groups or hosts that Ansible does not read, each with the reason."""
+def _folded(name: str) -> str:
+    return name.lower().replace("-", "_")
+
+
+def _unread(
+    folder: Path, names: Mapping[str, str], *, ours: Collection[str], foreign: Collection[str], elsewhere: str
+) -> Iterator[tuple[Path, str]]:
+    """The files for our groups or hosts that Ansible does not read, each with the reason. C(names) has what a name of a file may mean."""
     endings = ["", *_ansible.setting("YAML_FILENAME_EXTENSIONS")]
     for entry in sorted(folder.glob("[!.]*")):
-        stem = entry.name if entry.name.lower() in names else re.sub(MEANT.pattern + "$", "", entry.name, flags=re.IGNORECASE)
-        name = names.get(stem.lower()) or (_group_checks.meant_group(stem) if "all" in names else "")
-        if not name:
+        stem = entry.name if _folded(entry.name) in names else re.sub(MEANT.pattern + "$", "", entry.name, flags=re.IGNORECASE)
+        name = stem if stem in ours else names.get(_folded(stem)) or (_group_checks.meant_group(stem) if "all" in ours else "")
+        if not name or stem in foreign:
             continue
         why = elsewhere or (f"it is not named after {name}" if stem != name else "")
         for file in sorted(entry.rglob("[!.]*")) if entry.is_dir() else [entry]:
@@ -78,21 +99,16 @@ def lost_variables(content: Any, *, declared: Collection[str], variables: Collec
     return [str(name) for name, value in settings.items() if not any(name in own and own[name] == value for own in variables)]
 
 
-def ignored_file_problems(folder: str) -> list[Problem]:
-    """Of a folder and files with the same name in group_vars or host_vars, Ansible reads the first one only, without a warning."""
-    found = []
+def _shadowed(folder: Path, *, names: Collection[str]) -> Iterator[Problem]:
+    """Of a folder and files with the name of one group or host, Ansible reads the first one only, without a warning."""
     endings = ["", *_ansible.setting("YAML_FILENAME_EXTENSIONS")]
-    for path in sorted(path for kind in KINDS for path in Path(folder, kind).glob("*")):
-        ending = next((ending for ending in endings[1:] if path.name.endswith(ending)), "")
-        others = [path.with_name(path.name.removesuffix(ending) + other) for other in endings[: endings.index(ending)]]
-        read = next((other for other in others if other.exists()), None)
-        if read:
-            name = str(path.relative_to(folder))
-            remedy = (
-                f"Move it into {name.removesuffix(ending)}/"
-                if read.is_dir()
-                else f"Put all variables into {read.name}, and remove {path.name}"
+    there = {path.name for path in folder.glob("*")}
+    for name in sorted(names):
+        files = [name + ending for ending in endings if name + ending in there]
+        for file in files[1:]:
+            is_folder = (folder / files[0]).is_dir()
+            yield Problem(
+                place=f"{folder.name}/{file}",
+                what=f"Ansible ignores this file, because {folder.name}/{files[0]}{'/' if is_folder else ''} exists",
+                remedy=f"Move it into {folder.name}/{files[0]}/" if is_folder else f"Put all variables into {files[0]}, and remove {file}",
             )
-            what = f"Ansible ignores this file, because {read.relative_to(folder)}{'/' if read.is_dir() else ''} exists"
-            found.append(Problem(place=name, what=what, remedy=remedy))
-    return found

@@ -24,6 +24,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._mod
 NO_SOURCES = ("group_vars", "host_vars", "vars_plugins", "pki", "snapshots", "monitoring", "status")
 # Endings that Ansible may skip in a folder, although people give them to an inventory. Other endings mark a copy.
 SKIPPED = (".ini", ".cfg", ".txt")
+# Endings of files that an inventory is generated from.
+GENERATORS = (".j2", ".template", ".tf", ".tfstate", ".tftpl", ".tmpl", ".tpl")
 YAML = ("", ".yml", ".yaml", ".json")
 LARGEST = 1 << 24  # bytes that are read of a file
 
@@ -96,7 +98,7 @@ def _text(path: Path) -> str:
 def _is_inventory(path: Path) -> bool:
     """Whether a file was meant as an inventory. Its folder may also have templates, hooks and certificates."""
     text = _text(path)
-    if path.suffix == ".j2" or TASKS.search(text):
+    if set(path.suffixes).intersection(GENERATORS) or TASKS.search(text):
         return False
     is_script = text.startswith("#!") and "--list" in text and os.access(path, os.X_OK)
     return is_script or (not text.startswith("#!") and INVENTORY.search(text) is not None)
@@ -133,19 +135,21 @@ def _group_problems(path: Path, groups: list[tuple[Any, Any]], *, ours: bool, se
         for key, value in _entries(group):
             if key.value == "children":
                 yield from _group_problems(path, _entries(value), ours=inside, seen=seen)
-            elif checked and key.value not in ("hosts", "vars", "<<"):
+            elif checked and key.value == "hosts":
+                yield from _repeated(path, _entries(value))
+            elif checked and key.value not in ("vars", "<<"):
                 what = f"Ansible skips {show(key.value)} in the group {show(name.value)}"
                 yield Problem(place=_place(path, key), what=what, remedy="Put it below hosts, children or vars")
 
 
 def _repeated(path: Path, entries: list[tuple[Any, Any]]) -> Iterator[Problem]:
-    first: dict[str, Any] = {}
+    earlier: dict[str, tuple[Any, Any]] = {}
     for key, value in entries:
-        if key.value in first and key.value != "<<":
+        if key.value in earlier and key.value != "<<" and yaml.serialize(earlier[key.value][1]) != yaml.serialize(value):
             what = f"Ansible skips {show(key.value)}, because line {key.start_mark.line + 1} has this name again"
-            yield Problem(place=_place(path, first[key.value]), what=what, remedy="Merge the two")
+            yield Problem(place=_place(path, earlier[key.value][0]), what=what, remedy="Merge the two, or rename one")
         if _entries(value):
-            first[key.value] = key
+            earlier[key.value] = key, value
 
 
 def _entries(node: Any) -> list[tuple[Any, Any]]:

@@ -27,6 +27,8 @@ def problems(folder: Path, name: str, content: bytes, *, parsed: bool) -> list[s
         ("sub/more", b"[gpu]\ng1 ansible_host = 192.0.2.1\n", True),
         ("cloud.yml", b"plugin: missing.cloud.servers\n", True),
         ("etcd.txt", b"[etcd]\ne1\n", True),
+        ("hosts.tftpl", b"[etcd]\n%{ for name in members }\n", False),
+        ("terraform.tfstate.backup", b'{"ansible_host": "192.0.2.1"}', False),
         ("hosts.bak", b"[etcd]\ne1\n", False),
         ("node_addresses.txt", b"m1 192.0.2.1\n", False),
         ("ansible.cfg", b"[defaults]\nforks = 20\n", False),
@@ -49,6 +51,8 @@ def test_unparsed_file(name: str, content: bytes, tmp_path: Path, *, refused: bo
         ("all: {etcd: {hosts: {e1: }}}", 'skips "etcd" in the group "all"'),
         ("etcd: [e1]", "because it is a list"),
         ("workers: {hosts: {w1: }}\nworkers: {hosts: {w2: }}", "line 2 has this name again"),
+        ("workers:\n hosts:\n  w1: {ansible_host: a}\n  w1: {ansible_host: b}", "line 4 has this name again"),
+        ("workers:\n hosts:\n  w1: {ansible_host: a}\n  w1: {ansible_host: a}", ""),
         ("cluster_version: 1.36.4", "takes cluster_version for the name of a group"),
     ],
 )
