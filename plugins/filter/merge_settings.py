@@ -11,7 +11,7 @@ version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
   - Merges mappings recursively. Later layers override earlier ones. A value of null removes a setting.
-  - A layer may be a text, as P(quorate.kubernetes.as_mapping#filter) takes it.
+  - A layer may be null or a text, as P(quorate.kubernetes.as_mapping#filter) takes it.
 positional: _input, layers
 options:
   _input:
@@ -48,7 +48,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import p
 
 
 def merge_settings(_input: Mapping[str, Any], *layers: Any) -> dict[str, Any]:
-    layers = tuple(as_mapping(layer) if isinstance(layer, str) else layer for layer in layers)
+    layers = tuple(as_mapping(layer) for layer in layers)
     for layer in (_input, *layers):
         if not isinstance(layer, Mapping):
             raise AnsibleFilterError(f"merge_settings takes mappings, not {type(layer).__name__}: {layer!r}")

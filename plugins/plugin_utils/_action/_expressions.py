@@ -63,8 +63,8 @@ def _trusted(value: Any) -> Any:
         return {key: _trusted(item) for key, item in value.items()}
     if isinstance(value, list):
         return [_trusted(item) for item in value]
-    # ansible-core before 2.19 trusts every string.
-    return _ansible.trusted(value) if isinstance(value, str) else value
+    # The topology does not exist yet, but its folder is known.
+    return _ansible.trusted(value.replace("cluster_topology.directory", "inventory_dir")) if isinstance(value, str) else value
 
 
 def is_plain(value: Any) -> bool:

@@ -194,7 +194,7 @@ class Reader:
         if result.differs or result.value == _expressions.OMIT:
             return False
         if self._known.means_default(name, result.value):
-            return result.value is not None and kind in ("list", "dict") and self._known.default(name) in ([], {})
+            return kind in ("list", "dict") and self._known.default(name) in ([], {})
         return kind != "bool" or result.value.lower() in TRUTH_WORDS
 
     def _size_problem(self, value: Any) -> str:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import ast
 import json
+import re
 from typing import Any
 
 import yaml
@@ -17,11 +18,14 @@ DEEPEST = 64
 MOST_ITEMS = 1_000_000
 """Items in one variable. A few aliases of YAML can stand for billions."""
 
+# A shell and a host line of INI take the quotes out of {"a":"b"}. What starts with // continues a list of URLs.
+_UNQUOTED = r" *[\w./-]+:(?!//)[^,{}\[\]\"']+"
+
 
 def as_list(value: Any) -> Any:
     """The list that a text such as C([a, b]) or C(a,b) stands for. An empty value is an empty list. Everything else is returned as it is."""
     if not isinstance(value, str):
-        return [] if value is None else value
+        return [] if value is None else list(value) if isinstance(value, tuple) else value
     text = str(value).strip()
     if not text.startswith(("[", "{")):
         return [item.strip() for item in text.split(",") if item.strip()]
@@ -37,8 +41,10 @@ def as_mapping(value: Any) -> Any:
     if not isinstance(value, str):
         return {} if value is None else value
     text = str(value).strip()
+    if re.fullmatch(rf"\{{{_UNQUOTED}(,{_UNQUOTED})*\}}", text):
+        text = re.sub(r"([{,] *[\w./-]+):", r"\1: ", text)
     parsed = _parsed(text) if text else {}
-    # YAML reads {a=1} and {a:1} as a name without a value.
+    # YAML reads {a=1} as a name without a value.
     if (not text.startswith("{") and text) or not isinstance(parsed, dict):
         return value
     return value if any(item is None and {"=", ":"} & set(str(name)) for name, item in parsed.items()) else parsed

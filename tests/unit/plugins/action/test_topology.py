@@ -610,3 +610,15 @@ def test_expressions_in_settings_of_other_installers_are_evaluated(playbook: Pla
     given = {"ip": "{{ private | default(ansible_host) }}", "kube_version": "v{{ cluster_version }}", "dns_domain": "example.com"}
     run = playbook.run({**GOOD, "workers": hosts("w1", w1={"private": "198.51.100.1"}), "all": {"vars": given}})
     assert_refused(run, 'host w1: ip is "198.51.100.1" and would have no effect')
+
+
+def test_empty_lists_and_mappings_in_extra_variables_are_the_default(playbook: Playbook) -> None:
+    run = playbook.run(GOOD, "-e", '{"masters_api_server_flags": null, "masters_admission_plugins": null}', playbook=RENDERED)
+    assert run.code == 0, run.output
+    assert "--enable-admission-plugins=NodeRestriction,DenyServiceExternalIPs,EventRateLimit " in run.topologies["m1"]["unit"]
+
+
+def test_folders_of_another_role_work_in_expressions(playbook: Playbook, tmp_path: Path) -> None:
+    given = {"etcd_snapshot_destination": "{{ pki_archive_directory }}/etcd"}
+    run = playbook.run({**GOOD, "all": {"vars": given}}, playbook=showing({"to": "etcd_snapshot_destination"}, roles=["etcd"]))
+    assert run.topologies["m1"]["to"] == f"{tmp_path}/snapshots/etcd", run.output
