@@ -141,7 +141,7 @@ class ActionModule(ActionBase):
         sources = task_vars.get("ansible_inventory_sources") or []
         folders = {host: _inventory_folder.of_host(own, templar=self._templar) for host, own in variables.items()}
         folder, found = _inventory_folder.find(folders, groups=groups, sources=sources)
-        reader = _inventory_reader.Reader(templar=self._templar, task_vars=task_vars, of_play=_ansible.play_names(self._task), again=again)
+        reader = _inventory_reader.Reader(templar=self._templar, task_vars=task_vars, of_play=_ansible.play_names(self), again=again)
         read = reader.read(groups, variables=variables, folder=folder)
         if not folder:
             folder, found = _inventory_folder.from_settings(read.settings)

@@ -8,10 +8,12 @@ It only reads, and patches nothing. C(test_ansible.py) runs each function in a r
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from ansible import constants, context, template
+from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultLib, VaultSecret
 
 
@@ -39,9 +41,19 @@ def extra_names(hostvars: Any) -> Collection[str]:
     return names
 
 
-def play_names(task: Any) -> frozenset[str]:
-    """The names that C(vars) of a task, of its parents and of its play define. Their values do not tell them from those of the inventory."""
-    return frozenset({*task.get_play().get_vars(), *task.get_vars(), *task.get_include_params()})
+def play_names(action: Any) -> frozenset[str]:
+    """The names that C(vars) and C(vars_files) define for the task of an action. Their values do not tell them from those of the inventory."""
+    task, play = action._task, action._task.get_play()
+    names = {*play.get_vars(), *task.get_vars(), *task.get_include_params()}
+    for entry in play.get_vars_files():
+        # Of a list of files, Ansible reads the first one that exists.
+        for name in entry if isinstance(entry, list) else [entry]:
+            with contextlib.suppress(AnsibleError):
+                path = action._loader.path_dwim_relative_stack(play.get_search_path(), "vars", action._templar.template(name))
+                content = action._loader.load_from_file(path) or {}
+                names.update(*(content if isinstance(content, list) else [content]))
+                break
+    return frozenset(names)
 
 
 def parsed_sources(hostvars: Any) -> list[str]:

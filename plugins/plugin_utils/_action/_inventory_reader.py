@@ -129,7 +129,7 @@ class Reader:
             elif name not in self._known.specs:
                 above.update({} if name in own else {name: value})
             elif not self._size_problem(value) and value != own.get(name, _expressions.role_defaults().get(name)):
-                # It is neither from the inventory nor from the defaults of a role, so it is from vars_files.
+                # It is neither from the inventory nor from the defaults of our roles, so it is from a role of the user.
                 above[name] = value
         return below, above
 

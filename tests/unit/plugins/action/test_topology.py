@@ -570,8 +570,10 @@ def test_foreign_variables_are_not_evaluated(playbook: Playbook) -> None:
     assert "quorate.kubernetes has no variable monitoring_team." in " ".join(run.output.split())
 
 
-def test_variables_of_the_play_win_also_if_they_are_the_default(playbook: Playbook) -> None:
-    play = CHECK.replace("  any_errors_fatal: true\n", "  vars: {cluster_name: kubernetes, site: b}\n", 1)
+@pytest.mark.parametrize("keyword", ["vars: {cluster_name: kubernetes, site: b}", "vars_files: [more.yml]"])
+def test_variables_of_the_play_win_also_if_they_are_the_default(playbook: Playbook, tmp_path: Path, keyword: str) -> None:
+    write(tmp_path, {"more.yml": "{cluster_name: kubernetes, site: b}"})
+    play = CHECK.replace("  any_errors_fatal: true\n", f"  {keyword}\n", 1)
     given = {"vars": {"cluster_name": "prod", "site": "a", "node_zone": "{{ site }}"}}
     topology = playbook.run({name: {**group, **given} for name, group in GOOD.items()}, playbook=play).topologies["m1"]
     assert (topology["name"], topology["hosts"]["w1"]["zone"]) == ("kubernetes", "b")

@@ -31,7 +31,7 @@ class ActionModule(ActionBase):
             "facts": sorted(_ansible.fact_names(task_vars["hostvars"], task_vars["inventory_hostname"])),
             "other": _ansible.other_action(self, "ansible.builtin.fail", module="fail", arguments={"msg": "hello"}).run(task_vars=task_vars)["msg"],
             "extra": list(_ansible.extra_names(task_vars["hostvars"])),
-            "play": sorted(_ansible.play_names(self._task)),
+            "play": sorted(_ansible.play_names(self)),
             "parsed": _ansible.parsed_sources(task_vars["hostvars"]),
             "pipelines": _ansible.pipelines(self),
         }
@@ -66,7 +66,8 @@ all:
   vars: {later: "{{ unknown }}"}
 """
 PLAYBOOK = (
-    "[{hosts: all, serial: 1, gather_facts: false, vars: {p: 1}, tasks: [{name: Look, look: {}, vars: {t: 1}}, {name: Look, look: {}}]}]"
+    "[{hosts: all, serial: 1, gather_facts: false, vars: {p: 1}, vars_files: [[none.yml, '{{ \"more\" }}.yml']], "
+    "tasks: [{name: Look, look: {}, vars: {t: 1}}, {name: Look, look: {}}]}]"
 )
 
 
@@ -85,7 +86,7 @@ def seen(tmp_path_factory: pytest.TempPathFactory) -> Any:
     """What an action and a callback have read in one run."""
     folder = tmp_path_factory.mktemp("ansible")
     files = {"action_plugins/look.py": IMPORT + ACTION, "callback_plugins/tell.py": IMPORT + CALLBACK}
-    for name, text in {**files, "hosts.yml": INVENTORY, "book.yml": PLAYBOOK}.items():
+    for name, text in {**files, "hosts.yml": INVENTORY, "book.yml": PLAYBOOK, "more.yml": "f: 1"}.items():
         (folder / name).parent.mkdir(exist_ok=True)
         (folder / name).write_text(text, encoding="utf-8")
     arguments = ("--inventory=hosts.yml", "--limit=a,b", "--check", "--extra-vars=extra=0", "--connection=elsewhere")
@@ -106,7 +107,7 @@ def test_facts_have_their_full_names(seen: Any) -> None:
 
 
 def test_origins_of_variables(seen: Any) -> None:
-    assert (seen["results"][0]["extra"], seen["results"][0]["play"]) == (["extra"], ["p", "t"])
+    assert (seen["results"][0]["extra"], seen["results"][0]["play"]) == (["extra"], ["f", "p", "t"])
 
 
 def test_parsed_sources(seen: Any) -> None:
