@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import functools
 import os
 import uuid
 from collections.abc import Iterable, Mapping
@@ -15,7 +16,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import SHOWN_PROBLEMS, Problem, merge, render
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import NOT_CONTACTED, SHOWN_PROBLEMS, Problem, merge, render
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
     _arguments,
@@ -52,9 +53,11 @@ SECOND_PLAYBOOK = (
 )
 
 
-def _refusal(found: list[Problem], *, hosts: list[str]) -> dict[str, Any]:
+def _refusal(found: list[Problem], *, hosts: list[str], arguments: Mapping[str, Any]) -> dict[str, Any]:
     entries = merge(found, all_hosts=hosts)
-    return {"failed": True, "msg": render(entries), "failure": {"problems": entries[:SHOWN_PROBLEMS]}}
+    later = "The hosts have only been read, nothing has been changed." if arguments["addresses"] else "The run stops here."
+    message = render(entries, so_far=later if arguments["run"] else NOT_CONTACTED)
+    return {"failed": True, "msg": message, "failure": {"problems": entries[:SHOWN_PROBLEMS]}}
 
 
 def _is_second(variables: Iterable[Mapping[str, Any]], *, run: str) -> bool:
@@ -78,18 +81,19 @@ class ActionModule(ActionBase):
         arguments = _arguments.validated(self, ARGUMENT_SPEC)
         groups = {name: list(hosts) for name, hosts in task_vars["groups"].items()}
         hosts = sorted({host for name in GROUPS for host in groups.get(name, ())})
+        refusal = functools.partial(_refusal, hosts=hosts, arguments=arguments)
         if too_many := _group_checks.size_problems(hosts):
-            return {**result, **_refusal(too_many, hosts=hosts)}
+            return {**result, **refusal(too_many)}
         # First, because all other checks would read the facts in place of the variables.
         if shadowing := _facts.problems(task_vars["hostvars"], dict.fromkeys([*hosts, "localhost"])):
-            return {**result, **_refusal(shadowing, hosts=hosts)}
+            return {**result, **refusal(shadowing)}
         variables = {host: _ansible.raw_variables(task_vars["hostvars"], host) for host in hosts}
         if _is_second(variables.values(), run=arguments["run"]):
             return {**result, "failed": True, "msg": SECOND_PLAYBOOK}
         read, folder, found = self._read(groups, variables=variables, task_vars=task_vars, again=bool(arguments["run"]))
         # Other problems would follow from these, and their remedies would be wrong.
         if found := found or _group_checks.several_clusters(read.inventory):
-            return {**result, **_refusal(found, hosts=hosts)}
+            return {**result, **refusal(found)}
         settings = read.settings
         own_groups, found = _group_checks.without_foreign_leaving(groups, settings.values)
         inventory = dataclasses.replace(read.inventory, groups=own_groups)
@@ -120,7 +124,7 @@ class ActionModule(ActionBase):
         if warnings := [*read.warnings, *_flag_checks.warnings(inventory)]:
             result["warnings"] = warnings[:SHOWN_PROBLEMS]
         if found:
-            return {**result, **_refusal(found, hosts=hosts)}
+            return {**result, **refusal(found)}
         if arguments["lock"] and folder and not self._task.check_mode:
             lock_problem = _run_lock.acquire(Path(folder), process=_run_lock.this_run())
             if lock_problem:

@@ -17,6 +17,7 @@ LONGEST_LINE = 300
 SHOWN_PROBLEMS = 20
 SHOWN_ALIKE = 5
 LONGEST_PROBLEM = 600
+NOT_CONTACTED = "No host has been contacted, nothing has been changed."
 # What differs between the same mistake on two hosts: values, and words with a digit, such as names and addresses.
 PARTICULAR = re.compile(r'"(?:[^"\\]|\\.)*("|$)|[\w.-]*\d[\w.-]*')
 PLAIN = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
@@ -106,10 +107,10 @@ def _where(place: str, hosts: set[str], all_hosts: set[str]) -> str:
     return f"hosts {show_hosts(hosts)}"
 
 
-def render(entries: Collection[dict[str, str]]) -> str:
-    """Format the problems as one message. It shows the first C(SHOWN_PROBLEMS)."""
+def render(entries: Collection[dict[str, str]], *, so_far: str = NOT_CONTACTED) -> str:
+    """Format the problems as one message, with what the run has done so far. It shows the first C(SHOWN_PROBLEMS)."""
     count = "1 problem" if len(entries) == 1 else f"{len(entries)} problems"
-    lines = [f"The inventory cannot be used: {count}. No host has been contacted, nothing has been changed."]
+    lines = [f"The inventory cannot be used: {count}. {so_far}"]
     for number, entry in enumerate(list(entries)[:SHOWN_PROBLEMS], start=1):
         lines += [f"{number:>3}. {entry['where']}: {entry['what']}", f"     -> {entry['remedy']}"]
     if len(entries) > SHOWN_PROBLEMS:

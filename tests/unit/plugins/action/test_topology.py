@@ -624,3 +624,16 @@ def test_folders_of_another_role_work_in_expressions(playbook: Playbook, tmp_pat
     given = {"etcd_snapshot_destination": "{{ pki_archive_directory }}/etcd"}
     run = playbook.run({**GOOD, "all": {"vars": given}}, playbook=showing({"to": "etcd_snapshot_destination"}, roles=["etcd"]))
     assert run.topologies["m1"]["to"] == f"{tmp_path}/snapshots/etcd", run.output
+
+
+def test_a_refusal_of_found_addresses_does_not_deny_that_hosts_were_read(playbook: Playbook) -> None:
+    again = """
+- hosts: localhost
+  gather_facts: false
+  tasks:
+    - ansible.builtin.import_role: {name: quorate.kubernetes.cluster, tasks_from: check}
+      vars: {__cluster_run: "{{ cluster_topology.run }}", __cluster_addresses: {m1: 192.0.2.1, w1: 192.0.2.1}}
+"""
+    run = playbook.run({"masters": {"hosts": {"m1": {}}}, "workers": {"hosts": {"w1": {}}}}, playbook=CHECK + again)
+    assert_refused(run, "all hosts: m1, w1 have the same address")
+    assert ("only been read" in run.output, "No host has been contacted" in run.output) == (True, False)
