@@ -48,9 +48,12 @@ def unread_problems(
     """
     cluster = set(hosts)
     ours = {"group_vars": {name for name, members in groups.items() if not cluster.isdisjoint(members)}, "host_vars": cluster}
-    foreign = {"group_vars": set(groups) - ours["group_vars"], "host_vars": set(groups.get("all", ())) - cluster}
+    foreign = {
+        "group_vars": {name for name in groups if groups[name]} - ours["group_vars"],
+        "host_vars": set(groups.get("all", ())) - cluster,
+    }
     names = {
-        "group_vars": {**dict.fromkeys(WHOLE_CLUSTER, "all"), **{_folded(name): name for name in ours["group_vars"]}},
+        "group_vars": {**dict.fromkeys(WHOLE_CLUSTER, "all"), "etcd": "masters", **{_folded(name): name for name in ours["group_vars"]}},
         "host_vars": {_folded(name): host for host in cluster for name in (host.partition(".")[0], host)},
     }
     for folder in sorted(read):
@@ -84,7 +87,8 @@ def _unread(
         name = stem if stem in ours else names.get(_folded(stem)) or (_group_checks.meant_group(stem) if "all" in ours else "")
         if not name or stem in foreign:
             continue
-        why = elsewhere or (f"it is not named after {name}" if stem != name else "")
+        missing = "the inventory has no group etcd, and " if (stem, name) == ("etcd", "masters") else ""
+        why = elsewhere or (f"{missing}it is not named after {name}" if stem != name else "")
         for file in sorted(entry.rglob("[!.]*")) if entry.is_dir() else [entry]:
             ending = entry.name.removeprefix(stem) if file == entry else file.suffix
             if file.is_file() and (file == entry or MEANT.fullmatch("".join(file.suffixes[-2:]))) and (why or ending not in endings):

@@ -25,6 +25,7 @@ GROUPS = {"all": ["w1.example.com", "db"], "masters": ["w1.example.com"], "on_si
         ("i/group_vars/worker.yml", False),
         ("i/group_vars/staging.yml", False),
         ("i/group_vars/k8s_cluster/a.yml", True),
+        ("i/group_vars/etcd.yml", True),
         ("i/group_vars/on-site.yml", True),
         ("i/host_vars/w1.yml", True),
         ("i/group_vars/all.YML", True),
