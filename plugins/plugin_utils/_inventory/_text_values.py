@@ -30,7 +30,7 @@ def as_list(value: Any) -> Any:
     if not text.startswith(("[", "{")):
         return [item.strip() for item in text.split(",") if item.strip()]
     parsed = _parsed(text)
-    if not isinstance(parsed, list):
+    if not isinstance(parsed, list) or (not size_problem(parsed) and _is_misread(parsed)):
         return value
     # YAML would make a number of 1.10, and false of no.
     return parsed if any(isinstance(item, (dict, list)) for item in parsed) else _yaml(text, yaml.BaseLoader) or parsed
@@ -44,10 +44,16 @@ def as_mapping(value: Any) -> Any:
     if re.fullmatch(rf"\{{{_UNQUOTED}(,{_UNQUOTED})*\}}", text):
         text = re.sub(r"([{,] *[\w./-]+):", r"\1: ", text)
     parsed = _parsed(text) if text else {}
-    # YAML reads {a=1} as a name without a value.
     if (not text.startswith("{") and text) or not isinstance(parsed, dict):
         return value
-    return value if any(item is None and {"=", ":"} & set(str(name)) for name, item in parsed.items()) else parsed
+    return parsed if size_problem(parsed) or not _is_misread(parsed) else value
+
+
+def _is_misread(value: Any) -> bool:
+    """Whether YAML has read C({a=1}) or C({a:1}) as a name without a value, at any depth."""
+    if isinstance(value, dict):
+        return any(_is_misread(item) or (item is None and {"=", ":"} & set(str(name))) for name, item in value.items())
+    return isinstance(value, list) and any(map(_is_misread, value))
 
 
 def _parsed(text: str) -> Any:

@@ -26,6 +26,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._tex
         (["a,b"], ["a,b"]),
         (("a", "b"), ["a", "b"]),
         ("[a,", "[a,"),
+        ("[{a:1}]", "[{a:1}]"),
         ("{a: 1}", "{a: 1}"),
     ],
 )
