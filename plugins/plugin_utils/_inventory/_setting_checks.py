@@ -57,7 +57,9 @@ def _log_problems(inventory: Inventory) -> Iterator[Problem]:
 def _identity_problems(inventory: Inventory) -> Iterator[Problem]:
     name = inventory.setting("cluster_name")
     if not is_label(name):
-        yield _problem("cluster_name", reason=f"{show(name)} is no name: up to 63 lower-case letters, digits and dashes")
+        # Kubespray has this name for the domain.
+        remedy = "Correct cluster_name. The DNS domain of Services is cluster_domain" if is_domain(name) else ""
+        yield _problem("cluster_name", reason=f"{show(name)} is no name: up to 63 lower-case letters, digits and dashes", remedy=remedy)
     domain = inventory.setting("cluster_domain")
     if not is_domain(domain):
         yield _problem("cluster_domain", reason=f"{show(domain)} is no DNS name in lower case, such as cluster.local")

@@ -375,3 +375,8 @@ def test_prefixes_in_etcd_cannot_change() -> None:
 def test_moved_ports_are_not_checked() -> None:
     host = fact(workers_kube_proxy_config={"metricsBindAddress": "127.0.0.1:1"}, flannel_backend={"Type": "host-gw"})["hosts"]["w1"]
     assert host["expects"]["moved_ports"] == [8472, 10249]
+
+
+def test_domain_as_the_name_of_the_cluster_leads_to_its_variable():
+    [problem] = _topology.problems(inventory(cluster_name="cluster.local"))
+    assert "cluster_domain" in problem.remedy
