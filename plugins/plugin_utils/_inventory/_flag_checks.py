@@ -58,7 +58,7 @@ SECONDS = {"h": 3600, "m": 60, "s": 1, "ms": 0.001}
 def problems(inventory: Inventory) -> Iterator[Problem]:
     """Settings with which a component would not start, or would not be part of the cluster."""
     masters, members = set(inventory.masters), {*inventory.etcd, *inventory.etcd_spares}
-    nodes = {*masters, *inventory.workers}
+    nodes = set(inventory.nodes)
     for host in inventory.hosts:
         own = _Host(inventory, host)
         roles = ("cluster_", *(["masters_"] if host in masters else []), *(["etcd_"] if host in members else []))

@@ -17,7 +17,7 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     """Names and addresses that a node cannot have, or that two hosts have."""
     yield from _name_problems(inventory.hosts)
     yield from _address_problems(inventory)
-    if spares := tuple(host for host in inventory.etcd_spares if not inventory.address(host) and host not in _nodes(inventory)):
+    if spares := tuple(host for host in inventory.etcd_spares if not inventory.address(host) and host not in inventory.nodes):
         yield Problem(
             hosts=spares,
             what="a spare needs its address in the inventory, because no run contacts it before it replaces a member",
@@ -29,10 +29,6 @@ def unknown_addresses(inventory: Inventory) -> Iterator[Problem]:
     """Masters and members of etcd whose address only a run of site would find."""
     if unknown := tuple(host for host in {*inventory.masters, *inventory.etcd} if not inventory.address(host)):
         yield Problem(hosts=unknown, what="the address is not known, and this playbook does not look for it", remedy=_addresses.HOW_TO_FIND)
-
-
-def _nodes(inventory: Inventory) -> set[str]:
-    return {*inventory.masters, *inventory.workers}
 
 
 def _name_problems(hosts: Iterable[str]) -> Iterator[Problem]:

@@ -132,7 +132,7 @@ def _network_problems(inventory: Inventory) -> Iterator[Problem]:
         yield _problem("cluster_service_network", reason=f"{services} is too large: API servers take a /12 at most")
     pods = found.get("cluster_pod_network")
     if pods and _kubernetes_assigns_subnets(inventory):
-        nodes, room = len({*inventory.masters, *inventory.workers}), 2 ** max(0, NODE_PREFIX - pods.prefixlen)
+        nodes, room = len(inventory.nodes), 2 ** max(0, NODE_PREFIX - pods.prefixlen)
         if nodes > room:
             yield _problem(
                 "cluster_pod_network",
