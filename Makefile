@@ -37,7 +37,7 @@ UPGRADE_FROM := 1.36.4
 ARM64_PACKAGES := agnhost cni_plugins containerd coredns flannel flannel_cni kubernetes pause runc
 
 # The scenarios in LONG run only with test-all.
-LONG := arm64 distributions external heal journey members members_moved official one_master ordinary reboot rotate runtimes server takeover upgrade_failure
+LONG := arm64 cloud distributions external heal journey members members_moved official one_master ordinary pools reboot rotate runtimes server takeover upgrade_failure
 SCENARIOS := $(patsubst molecule/%/molecule.yml,%,$(wildcard molecule/*/molecule.yml))
 CORE := $(filter-out $(LONG),$(SCENARIOS))
 
@@ -148,6 +148,10 @@ molecule: tested-binaries ## test whole clusters in containers: SCENARIO=name (d
 .PHONY: bench
 bench: venv ## compare the run time of a playbook with ansible -m ping, for the cluster of INVENTORY
 	@python -m tests.bench --inventory "$(INVENTORY)" $(ARGS)
+
+.PHONY: bench-joins
+bench-joins: tested-binaries ## measure how long 200 simulated machines of a pool take to join at once (ARGS=number)
+	@PYTHONPATH=collections python -m tests.bench.joins $(ARGS)
 
 ##@ Development
 

@@ -45,6 +45,7 @@ build_ignore:
   - inventories/*/pki
   - inventories/*/snapshots
   - inventories/*/monitoring
+  - inventories/*/user_data
   - inventories/*/status
   - inventories/*/.snapshots
   - inventories/*/.status

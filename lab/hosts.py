@@ -37,6 +37,7 @@ class Container:
     address: str = ""
     kind: str = CONTAINER
     specification: str = ""
+    identity: str = field(default="", compare=False)  # a replaced host has another one
 
     @property
     def managed(self) -> bool:
@@ -127,6 +128,7 @@ def containers(listing: Sequence[Mapping[str, Any]], *, processes: Collection[in
                 address=labels.get(ADDRESS, "") if managed else "",
                 kind=labels.get(KIND, CONTAINER) if managed else CONTAINER,
                 specification=labels.get(SPECIFICATION, "") if managed else "",
+                identity=entry.get("Id", "")[:12],
             )
         )
     return result

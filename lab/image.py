@@ -174,7 +174,8 @@ def ensure(*, cache: Cache, architecture: str, suite: str = SUITE) -> str:
     """
     public_key = ensure_key(cache)
     name = tag(public_key=public_key, architecture=architecture, suite=suite)
-    return ensure_image(name, cache=cache, build=lambda folder: _build(folder, name=name, public_key=public_key, suite=suite))
+    content, installed = files(public_key), packages(suite)
+    return ensure_image(name, cache=cache, build=lambda folder: build(folder, name=name, content=content, installed=installed, suite=suite))
 
 
 def ensure_image(name: str, *, cache: Cache, build: Callable[[Path], None]) -> str:
@@ -197,11 +198,12 @@ def images(repository: str) -> list[str]:
     return done.stdout.split()
 
 
-def _build(folder: Path, *, name: str, public_key: str, suite: str) -> None:
+def build(folder: Path, *, name: str, content: Files, installed: Sequence[str], suite: str = SUITE) -> None:
+    """Make the image of a container with these files and packages."""
     tree = folder / "tree"
-    write_tree(tree, files(public_key))
+    write_tree(tree, content)
     archive = folder / "host.tar"
-    bootstrap(archive, packages=packages(suite), hooks=hooks(tree), program="usr/sbin/sshd", suite=suite)
+    bootstrap(archive, packages=installed, hooks=hooks(tree), program="usr/sbin/sshd", suite=suite)
     import_image(archive, name=name, changes=['CMD ["/sbin/init"]', "STOPSIGNAL SIGRTMIN+3", "LABEL quorate.lab=host"])
 
 

@@ -24,6 +24,8 @@ MACHINE = "machine"
 ARM64_MACHINE = "arm64"
 # Containers with another distribution than Debian 12, which the tests of the collection use: Debian 13 and Ubuntu 24.04.
 SUITES = ("trixie", "noble")
+# A container with cloud-init. Only the cloud of the lab makes these, not an inventory.
+CLOUD = "cloud"
 KINDS = (CONTAINER, MACHINE, ARM64_MACHINE, *SUITES)
 NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
 

@@ -10,20 +10,21 @@ import json
 import os
 import shutil
 import socket
+import tempfile
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import TypeVar
 
-from . import image, machine
+from . import cloud_image, image, machine
 from .hosts import LABEL, Container, Plan, arguments, containers, plan, volume
-from .inventory import ARM64_MACHINE, CONTAINER, MACHINE, SUITES, Host
+from .inventory import ARM64_MACHINE, CLOUD, CONTAINER, MACHINE, SUITES, Host
 from .paths import Cache
 from .process import LabError, as_root, last_lines, print_status, run
 
 # Seconds until SSH has to work. A virtual machine takes longer if QEMU has to emulate the processor.
-BOOT_TIMEOUTS = {CONTAINER: 90.0, MACHINE: 900.0, ARM64_MACHINE: 1200.0, **dict.fromkeys(SUITES, 90.0)}
+BOOT_TIMEOUTS = {CONTAINER: 90.0, CLOUD: 90.0, MACHINE: 900.0, ARM64_MACHINE: 1200.0, **dict.fromkeys(SUITES, 90.0)}
 # Seconds between two checks whether a host that boots is still running.
 CHECK_INTERVAL = 5.0
 # A host that is already running has to answer in a third of the time.
@@ -39,6 +40,7 @@ T = TypeVar("T")
 
 IMAGES: Mapping[str, Callable[..., str]] = {
     CONTAINER: image.ensure,
+    CLOUD: cloud_image.ensure,
     **{kind: functools.partial(machine.ensure, kind=kind) for kind in machine.PROCESSORS},
     **{suite: functools.partial(image.ensure, suite=suite) for suite in SUITES},
 }
@@ -122,6 +124,26 @@ class Lab:
         self._wait_for_ssh(old.host)
         print_status(f"{name}: replaced by an empty host")
 
+    def add(self, host: Host, *, inventory: Path, user_data: str = "") -> None:
+        """Create one more host in a network of the lab. It is removed with the hosts of this inventory. A host of the kind cloud takes user data."""
+        image_name = self._ensure_image(host.kind)
+        if user_data:
+            self._create(host, inventory=inventory, image_name=image_name, verb=("create",))
+            with tempfile.TemporaryDirectory() as folder:
+                seed = Path(folder, "seed/nocloud")
+                seed.mkdir(parents=True)
+                (seed / "meta-data").write_text(f"instance-id: {host.name}\n", encoding="utf-8")
+                (seed / "user-data").write_text(user_data, encoding="utf-8")
+                podman("cp", f"{folder}/.", f"{host.name}:/var/lib/cloud")
+            podman("start", host.name)
+        else:
+            self._create(host, inventory=inventory, image_name=image_name)
+        self._wait_for_ssh(host)
+
+    def delete(self, name: str) -> None:
+        """Remove a host with its disks."""
+        self._remove(self._find(name).host)
+
     def destroy(self, *, inventory: Path | None, delete_cache: bool) -> None:
         """Remove the hosts of one inventory, or of all, with their volumes and networks."""
         removed = [old for old in existing() if old.managed and inventory in (None, Path(old.inventory))]
@@ -153,11 +175,11 @@ class Lab:
                 return container
         raise LabError(f"there is no host {name!r} in the lab; 'python3 -m lab hosts --inventory ...' creates the hosts of an inventory")
 
-    def _create(self, host: Host, *, inventory: Path, image_name: str) -> None:
+    def _create(self, host: Host, *, inventory: Path, image_name: str, verb: Sequence[str] = ("run", "--detach")) -> None:
         # If a user removed the container with podman, its volume still exists.
         podman("volume", "rm", "--force", volume(host), check=False)
         podman("volume", "create", "--label", f"{LABEL}=volume", volume(host))
-        words = ["run", "--detach", *arguments(host, inventory=inventory, image=image_name)]
+        words = [*verb, *arguments(host, inventory=inventory, image=image_name)]
         try:
             podman(*words)
         except LabError:

@@ -183,6 +183,15 @@ def _otelcol_contrib(version: str) -> Recipe:
     )
 
 
+def _cloud_controller(version: str) -> Recipe:
+    return Recipe(
+        package="cloud_controller",
+        version=version,
+        tools={"cloud_controller": f"{OWN_MODULE}/cloud_controller"},
+        modules={"k8s.io/cloud-provider": f"v{version}"},
+    )
+
+
 def _default_recipe(package: str, version: str) -> Recipe:
     """Build instructions for all other packages. Their GitHub repository is a Go module with one program in its root directory."""
     artifact = _component_table.artifacts()[package]
@@ -202,6 +211,7 @@ _RECIPES = {
     "metrics_server": _metrics_server,
     "otelcol_contrib": _otelcol_contrib,
     "agnhost": _agnhost,
+    "cloud_controller": _cloud_controller,
 }
 GO_PACKAGES = tuple(name for name in PACKAGES if name != "pause")
 
@@ -243,6 +253,7 @@ IMAGE_NAMES: Mapping[str, str] = {
     "coredns": "registry.k8s.io/coredns/coredns:v{version}",
     "metrics_server": "registry.k8s.io/metrics-server/metrics-server:v{version}",
     "agnhost": "registry.k8s.io/e2e-test-images/agnhost:{version}",
+    "cloud_controller": "localhost/cloud-controller:{version}",
 }
 
 

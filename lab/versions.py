@@ -34,11 +34,12 @@ DEFAULT: Mapping[str, str] = {
     **{name: version for name, version in NEWEST.items() if name not in PER_MINOR_VERSION},
     **OVERRIDES,
     "agnhost": "2.66.1",
+    "cloud_controller": "0.37.1",  # that of k8s.io/cloud-provider
 }
 
 PACKAGES = (*DEFAULT, *PER_MINOR_VERSION)
 # The lab has to build them, but its cluster does not need them. Official releases of metrics-server have no program.
-ONLY_FOR_TESTS = ("agnhost", "metrics_server", "otelcol_contrib")
+ONLY_FOR_TESTS = ("agnhost", "cloud_controller", "metrics_server", "otelcol_contrib")
 
 # The release of Kubernetes whose sources agnhost is built from.
 IMAGES_FROM_KUBERNETES = "1.37.1"

@@ -37,6 +37,8 @@ action_groups:
     - node
     - nodes_info
     - pki_archive
+    - pool_definitions
+    - pool_nodes
     - preflight
     - reboot_plan
     - removal_plan
@@ -50,6 +52,7 @@ action_groups:
     - status
     - timer
     - topology
+    - user_data
 plugin_routing:
   callback:
     light_forks:

@@ -38,6 +38,28 @@
         name: quorate.kubernetes.heal
         tasks_from: decide
 
+- name: Make spares with the hook new_spare, if there are too few
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'healing.make_spares') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Take the lock, and run the hook
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.heal
+        tasks_from: make_spares
+
+- name: Decide again with the new spares
+  hosts: "{{ 'localhost:all' if lookup('quorate.kubernetes.plan', 'healing.make_spares') else [] }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Check the inventory, query the members, and decide
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.heal
+        tasks_from: decide_again
+
 - name: Cancel the replacement of members that answer again
   hosts: "{{ lookup('quorate.kubernetes.plan', 'healing.ask_again') }}"
   strategy: ansible.builtin.linear

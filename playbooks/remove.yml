@@ -204,6 +204,17 @@
         name: quorate.kubernetes.reset
         tasks_from: reset_host
 
+- name: Reset the machines of pools that leave
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.any_pool_master') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Have their agents reset them
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.pools
+        tasks_from: leave
+
 - name: Delete the nodes that have left
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.masters') }}"
   strategy: ansible.builtin.linear

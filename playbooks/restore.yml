@@ -121,6 +121,8 @@
 
 - name: Change the nodes
   import_playbook: stages/nodes.yml
+  # The snapshot has Nodes of pools whose machines may be gone.
+  vars: {__pools_publishes_only: true}
   when: not ansible_check_mode  # it needs the restored state
 
 - name: Finish the cluster

@@ -1,8 +1,8 @@
 ---
 # Replaces the CAs while the cluster works: ansible-playbook -i INVENTORY quorate.kubernetes.rotate_ca
-# -e rotate_only=etcd replaces only that one of kubernetes, etcd and front_proxy. -e rotate_until=use stops before the old ones are refused.
+# -e rotate_only=etcd replaces only that one of kubernetes, etcd, front_proxy and pools. -e rotate_until=use stops before the old ones are refused.
 # If the run is interrupted, run it again.
 - name: Replace the CAs
   import_playbook: stages/rotation.yml
   vars:
-    __rotate_names: [kubernetes, etcd, front_proxy]
+    __rotate_names: [kubernetes, etcd, front_proxy, pools]

@@ -31,6 +31,7 @@
   import_playbook: stages/control_plane.yml
 - name: Change the nodes
   import_playbook: stages/nodes.yml
+  vars: {__plan_drains: true}
 
 - name: Finish the cluster
   import_playbook: stages/finish.yml

@@ -1,4 +1,16 @@
 ---
+# First, because API servers without pools would refuse their nodes.
+- name: Delete the pools that the inventory no longer has
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.any_pool_master') if lookup('quorate.kubernetes.plan', 'survey.former_pools') else [] }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Check that they have no nodes, and delete them
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.pools
+        tasks_from: delete
+
 - name: Start control planes that do not run
   hosts: "{{ lookup('quorate.kubernetes.plan', 'changes.start_control_plane') }}"
   strategy: ansible.builtin.linear

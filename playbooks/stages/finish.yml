@@ -19,6 +19,33 @@
       # One request for all nodes of this run.
       run_once: true
 
+# After the labels, by which its pods choose the masters. Before the objects of the inventory, whose pods need initialized nodes.
+- name: Start the cloud controller manager
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.cloud_masters') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Apply its objects
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.addons
+        tasks_from: cloud_controller
+      # They belong to the cluster, so any master may apply them.
+      run_once: true
+
+- name: Hand the nodes over to the cloud controller manager
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.cloud_nodes') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Have the nodes initialized
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.addons
+        tasks_from: cloud_nodes
+      # One request for all nodes of this run.
+      run_once: true
+
 - name: Finish the cluster
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.masters') }}"
   strategy: ansible.builtin.linear

@@ -99,3 +99,14 @@
 
 - name: Report nodes that failed
   import_playbook: report_failures.yml
+
+- name: Update the pools
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.pool_master') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Publish the pools, and update their nodes
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.pools
+        tasks_from: update

@@ -64,6 +64,17 @@
       # Any master can do it.
       run_once: true
 
+- name: Check that new machines of pools know the new CA
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.pool_master') if rotate_until | default('drop') == 'drop' else [] }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Check the user data
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.pools
+        tasks_from: check_user_data
+
 - name: Check which keys still encrypt values in etcd
   hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') if rotate_until | default('drop') == 'drop' else [] }}"
   strategy: ansible.builtin.linear

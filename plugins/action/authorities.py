@@ -21,6 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _moved_members,
     _outdated_keys,
     _plan,
+    _pool_secrets,
     _rotation,
     _rotation_repair,
     _x509,
@@ -57,9 +58,10 @@ class ActionModule(ActionBase):
     def _work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
         settings = _authority_apply.Settings(passphrase=arguments["passphrase"], days=arguments["days"], key_type=arguments["key_type"])
-        maker = _authority_apply.AuthorityMaker(store, settings)
         observed = _observation.of_hosts(arguments["hosts"], task_vars["hostvars"], run=_observation.run_of(task_vars))
         topology = task_vars.get("cluster_topology") or EMPTY_TOPOLOGY
+        pools = topology.get("pools") or {}
+        maker = _authority_apply.AuthorityMaker(store, settings, pools=bool(pools))
         if moved := _moved_members.problem(topology, observed):
             return {"failed": True, "msg": moved}
         hosts = {name: one.get("certificates") for name, one in observed.items()}
@@ -69,6 +71,7 @@ class ActionModule(ActionBase):
         warnings = maker.check()
         if not arguments["restores"]:
             warnings += _folder_owners.check_authorities(store, task_vars, observed, kubeconfig=arguments["kubeconfig"] or "")
+            _pool_secrets.refuse_outdated(store, topology, observed)
         steps = maker.steps()
         if steps:
             _authority_apply.refuse_lost(maker, store, hosts)
@@ -89,12 +92,12 @@ class ActionModule(ActionBase):
             "changed": bool(words),
             "plan": words,
             "diff": _diff.of_plan(words),
-            "ansible_facts": {FACT: _facts(store)},
+            "ansible_facts": {FACT: _facts(store, pools)},
             **({"warnings": warnings} if warnings else {}),
         }
 
 
-def _facts(store: _authority.AuthorityStore) -> dict[str, Any]:
+def _facts(store: _authority.AuthorityStore, pools: dict[str, Any]) -> dict[str, Any]:
     """Public data of the authorities for the roles. In check mode, values are empty if an authority does not exist yet."""
     facts: dict[str, Any] = {}
     for authority in _model.AUTHORITIES:
@@ -106,4 +109,10 @@ def _facts(store: _authority.AuthorityStore) -> dict[str, Any]:
             "chain_digest": hashlib.sha256(store.chain(authority).encode()).hexdigest(),
         }
     facts["service_account"] = {"trusted": store.service_account_trusted()}
+    if pools:
+        facts[_model.POOLS] = {
+            "signer": _pool_secrets.signer(store),
+            "kubelet_bundle": _pool_secrets.kubelet_bundle(store),
+            "record": _pool_secrets.record(store, pools),
+        }
     return facts

@@ -26,6 +26,8 @@ MEMORY = ".quorate-watch.json"
 ARGUMENT_SPEC: dict[str, Any] = {
     "after": {"type": "float", "default": 0},
     "directory": {"type": "path", "required": True},
+    "has_hook": {"type": "bool", "default": False},
+    "key": {"type": "str", "default": ""},
     "members": {"type": "list", "elements": "str", "default": []},
     "own_group": {"type": "bool", "default": True},
     "pairs": {"type": "dict", "default": {}},
@@ -34,7 +36,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "remember": {"type": "bool", "default": False},
     "replaced": {"type": "dict", "default": {}},
     "spares": {"type": "list", "elements": "str", "default": []},
-    "state": {"type": "str", "choices": ["decided", "begun", "finished", "cancelled", "forgotten"], "default": "decided"},
+    "state": {"type": "str", "choices": ["decided", "provided", "begun", "finished", "cancelled", "forgotten"], "default": "decided"},
     "version": {"type": "str", "default": ""},
     "views": {"type": "dict", "default": {}},
 }
@@ -83,6 +85,7 @@ class ActionModule(ActionBase):
         watch = Watch(arguments["directory"], now=time.time())
         states = {
             "decided": self._decide,
+            "provided": self._note_machine,
             "begun": self._begin,
             "finished": self._finish,
             "cancelled": self._cancel,
@@ -108,6 +111,7 @@ class ActionModule(ActionBase):
             members=arguments["members"],
             spares=arguments["spares"],
             replaced=arguments["replaced"],
+            has_hook=arguments["has_hook"],
         )
         problem = (
             _healing_plan.version_problem(seen, arguments["version"])
@@ -115,7 +119,7 @@ class ActionModule(ActionBase):
             else ""
         )
         if problem:
-            decision = dataclasses.replace(decision, action=_healing_plan.REFUSE, reason=f"{decision.reason} {problem}")
+            decision = _healing_plan.Decision(_healing_plan.REFUSE, f"{decision.reason} {problem}", decision.members)
         if arguments["remember"] and not self._task.check_mode:
             watch.keep(memory, decision)
         # A host whose etcd is down can still be reachable, such as a spare that is joining.
@@ -127,6 +131,7 @@ class ActionModule(ActionBase):
             "decision": dataclasses.asdict(decision),
             "unreachable_members": unreachable,
             "voters": voters,
+            "machines": [{"member": name, "key": seen.key(name)} for name in decision.need_machine],
             "promoted": sorted(spare for member, spare in promoted.items() if member in decision.members),
         }
 
@@ -139,6 +144,14 @@ class ActionModule(ActionBase):
         if kept != record and not self._task.check_mode:
             watch.write_record(kept)
         return {**found, "plan": [f"take from the record: {one}" for one in record if one not in kept]}
+
+    def _note_machine(self, watch: Watch, arguments: dict[str, Any]) -> dict[str, Any]:
+        memory, key = watch.memory(), arguments["key"]
+        if key in memory.provided:
+            return {"plan": []}
+        if not self._task.check_mode:
+            watch.keep(dataclasses.replace(memory, provided=(*memory.provided, key)))
+        return {"plan": [f"record that the machine {key} was made"]}
 
     def _begin(self, watch: Watch, arguments: dict[str, Any]) -> dict[str, Any]:
         record, stamp = watch.record(), time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(watch.now))

@@ -57,4 +57,5 @@ def _users(names: Sequence[str], store: _authority.AuthorityStore) -> list[dict[
 def _kinds(names: Sequence[str], topology: Mapping[str, Any]) -> set[str]:
     """Roles of the hosts in the cluster. Includes hosts that are being removed."""
     known = {**(topology.get("hosts") or {}), **(topology.get("leaving") or {})}
-    return {kind for host, one in known.items() if node_name(host) in names for kind in one["kinds"]}
+    of_pools = topology.get("pools") and set(names).difference(map(node_name, known))
+    return {kind for host, one in known.items() if node_name(host) in names for kind in one["kinds"]} | ({"pool"} if of_pools else set())

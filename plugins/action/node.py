@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _node_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan, _node_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
@@ -35,14 +35,16 @@ def is_satisfied(arguments: Mapping[str, Any], observed: Mapping[str, Mapping[st
         arguments: arguments of the task.
         observed: facts of the hosts, by the name of the node.
     """
-    if arguments.get("state", "present") != "present":
+    state = arguments.get("state", "present")
+    if state not in ("present", "initialized"):
         return False
     nodes = {name: one["node"] for name, one in observed.items() if one.get("node")}
     wants = _node_plan.all_wanted(arguments)
-    waited = arguments.get("wait_ready") or []
-    return not _node_plan.changes("present", wants, nodes, by="", force=False) and not _node_plan.not_ready(
-        waited, nodes, version=arguments.get("wait_version") or ""
-    )
+    if _node_plan.changes(state, wants, nodes, by="", force=False):
+        return False
+    if state == "initialized":
+        return not _cloud_plan.uninitialized([want.name for want in wants], nodes)
+    return not _node_plan.not_ready(arguments.get("wait_ready") or [], nodes, version=arguments.get("wait_version") or "")
 
 
 class ActionModule(_api.ApiAction):

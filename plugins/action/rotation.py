@@ -21,6 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _authority_apply,
     _host_files,
     _outdated_keys,
+    _pool_secrets,
     _rotation,
     _rotation_progress,
     _rotation_repair,
@@ -83,7 +84,10 @@ class ActionModule(ActionBase):
         _folder_owners.check_authorities(store, task_vars, observed)
         settings = _authority_apply.Settings(passphrase=arguments["passphrase"], days=arguments["days"], key_type=arguments["key_type"])
         rotation = _rotation.Rotation(store, settings, expired=_without_renewal(store, observed.values()))
-        stage, names = arguments["stage"], arguments["names"]
+        # New pools get their CA later in this run.
+        has_pools = bool(topology.get("pools")) and store.exists(_model.POOLS)
+        _pool_secrets.refuse_outdated(store, topology, observed)
+        stage, names = arguments["stage"], [name for name in arguments["names"] if name != _model.POOLS or has_pools]
         cut_off = _rotation_repair.find(store, topology, observed) if stage == _rotation.ADD else []
         repair = self._repair(_rotation_repair.plan(rotation, cut_off), accept_downtime=arguments["accept_downtime"])
         due = rotation.ending(names) if stage == END else rotation.due([name for name in names if name not in repair.steps], stage)

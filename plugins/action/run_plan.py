@@ -79,7 +79,13 @@ class Run:
 
     def healing(self, plan: _model.Plan) -> _model.Plan:
         decided = self._arguments["healing"]
-        healing = _decide.healing(self._topology, action=decided["action"], unreachable=decided["unreachable"])
+        healing = _decide.healing(
+            self._topology,
+            action=decided["action"],
+            unreachable=decided["unreachable"],
+            needs_machines=decided["needs_machines"],
+            preview=self._check_mode,
+        )
         return dataclasses.replace(plan, healing=healing)
 
     def replacement(self, plan: _model.Plan) -> _model.Plan:
@@ -128,6 +134,7 @@ class ActionModule(_decision.DecisionAction):
             "type": "dict",
             "options": {
                 "action": {"type": "str"},
+                "needs_machines": {"type": "bool", "default": False},
                 "resumes": {"type": "bool", "default": False},
                 "unreachable": {"type": "list", "elements": "str", "default": []},
                 "voters": {"type": "list", "elements": "str", "default": []},

@@ -89,7 +89,7 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
     variables = {name: _ansible.raw_variables(hostvars, name) for name in names}
     cluster = _registered(variables, "status_cluster")
     store = _authority.AuthorityStore(arguments["pki_directory"])
-    issuers = {name: store.issuer(name) for name in _pki_model.AUTHORITIES}
+    issuers = {name: store.issuer(name) for name in (_pki_model.ALL_AUTHORITIES if topology.get("pools") else _pki_model.AUTHORITIES)}
     observed = {name: _status_model.observation_of(one.get("status_host")) for name, one in variables.items()}
     folder = arguments["backup_directory"]
     folders = (folder, _snapshots.hidden(folder)) if folder else ()

@@ -28,6 +28,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
     _inventory_reader,
     _inventory_records,
     _inventory_sources,
+    _pool_settings,
     _run_lock,
     _setting_checks,
     _templates,
@@ -113,13 +114,16 @@ class ActionModule(ActionBase):
             *_flag_checks.problems(inventory),
             *_other_tools.problems(inventory, found=read.of_other_tools, given=settings.given),
         ]
-        found += _setting_checks.problems(
-            settings,
+        check = functools.partial(
+            _setting_checks.problems,
             pods=inventory.setting("cluster_pod_network"),
             installs=arguments["installs"],
             has_template=_templates.Templates(self, task_vars).has,
             tasks_problem=self._tasks_problem,
         )
+        found += check(settings)
+        if not found:
+            found += _pool_settings.problems(inventory, templar=self._templar, task_vars=task_vars, folder=folder, check=check)
         _deprecated_variables.warn(settings.given.values())
         if warnings := [*read.warnings, *_flag_checks.warnings(inventory)]:
             result["warnings"] = warnings[:SHOWN_PROBLEMS]

@@ -60,9 +60,6 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
 
-RED_HAT_NAMES = {"conntrack": "conntrack-tools", "iptables": "iptables-nft", "mount": "util-linux"}
-"""Packages that have another name than in Debian."""
-
 
 def host_preparation(
     _input: Mapping[str, Any], *, host: str, observation: Mapping[str, Any], packages: Mapping[str, str], networks: Sequence[str] | None
@@ -87,7 +84,7 @@ def host_preparation(
 
 
 def _missing(needed: Mapping[str, str], observation: Mapping[str, Any]) -> list[str]:
-    names = RED_HAT_NAMES if observation["probes"]["/etc/redhat-release"] == "filled" else {}
+    names = _fitness.RED_HAT_NAMES if observation["probes"]["/etc/redhat-release"] == "filled" else {}
     absent = {command for command, path in observation["commands"].items() if not path}
     return list(dict.fromkeys(names.get(package, package) for command, package in needed.items() if command in absent))
 

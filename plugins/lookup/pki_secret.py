@@ -18,9 +18,10 @@ options:
     description:
       - V(service_account_key) is the key that signs tokens of service accounts, as PEM.
       - V(encryption_keys) is the list of keys that encrypt Secrets in etcd, each with C(name) and C(secret). The first one encrypts new data.
+      - V(pool_authority_key) is the key with which the controller managers sign the certificates of the nodes of pools, as PEM.
     type: list
     elements: str
-    choices: [service_account_key, encryption_keys]
+    choices: [service_account_key, encryption_keys, pool_authority_key]
     required: true
   pki_directory:
     description:
@@ -65,10 +66,11 @@ from ansible.plugins.lookup import LookupBase
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
 
-TERMS = {"service_account_key": _authority.SIGNING_KEY, "encryption_keys": _authority.ENCRYPTION_KEYS}
+TERMS = {"service_account_key": _authority.SIGNING_KEY, "encryption_keys": _authority.ENCRYPTION_KEYS, "pool_authority_key": "pools/ca.key"}
 # In check mode, templates need values before the secrets exist.
 PLACEHOLDERS: dict[str, Any] = {
     "service_account_key": "not made yet",
+    "pool_authority_key": "not made yet",
     "encryption_keys": [{"name": "not-made-yet", "secret": base64.b64encode(bytes(32)).decode()}],
 }
 
@@ -88,6 +90,8 @@ class LookupModule(LookupBase):
         try:
             if check_mode and _local.read(store.path(TERMS[term])) is None:
                 return PLACEHOLDERS[term]
+            if term == "pool_authority_key":
+                return _x509.private_pem(store.signer("pools")[1]).decode()
             return store.service_account_key() if term == "service_account_key" else store.encryption_keys()
         except (_authority.AuthorityError, _x509.X509Error, _local.LocalError) as error:
             raise AnsibleLookupError(str(error)) from None

@@ -16,7 +16,7 @@ from typing import Any, Union
 KUBERNETES = ("1.35", "1.36", "1.37")
 """The supported minor versions of Kubernetes. A version in the table is the same for all of them, or given for each."""
 
-HOST_KINDS = ("etcd", "master", "node")
+HOST_KINDS = ("etcd", "master", "node", "pool_approver")
 """Kinds of hosts that run components. Besides these and C(RUNTIMES), a kind is a variable of the role node, and means the hosts where it is true."""
 
 RUNTIMES = ("containerd", "crio", "docker")
@@ -292,6 +292,10 @@ PACKAGES = (
             ),
             Component(name="metrics-proxy", kinds=("node_metrics",), role="monitoring", program="haproxy", user="haproxy"),
         ),
+    ),
+    Package(
+        name="python3",
+        components=(Component(name="pool-approver", kinds=("pool_approver",), role="masters", program="python3", user="pool-approver"),),
     ),
 )
 

@@ -264,14 +264,12 @@ observation:
 """
 
 import os
-from collections.abc import Iterable, Iterator
-from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from ansible.module_utils.urls import open_url
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression, _download, _observe, _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _apply, _observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
 
 LOW_PRIORITY = 15
@@ -327,115 +325,12 @@ ARGUMENT_SPEC: dict[str, Any] = {
 }
 
 
-class ArtifactsOnHost:
-    """The files and links of one task on this host."""
-
-    def __init__(self, params: dict[str, Any], digests: _files.Digests) -> None:
-        self._files = {file["path"]: file for file in params["files"]}
-        self._links = [_plan.Link(**link) for link in params["symlinks"]]
-        self._destination = params["destination"]
-        self._bundle = params["bundle"]
-        self._digests = digests
-        self.retries: list[str] = []
-        self.modes = {path: file["mode"] for path, file in self._files.items()}
-        self.modes.update({link.path: _observe.LINK for link in self._links})
-
-    def observe(self) -> dict[str, str]:
-        return _observe.states(self.modes, self._digests)
-
-    def apply(self) -> bool:
-        """Install files and links that differ from what is wanted. Return whether there were any."""
-        observed = self.observe()
-        files = [file for path, file in self._files.items() if observed.get(path) != file["sha256"]]
-        links = _plan.missing_links(self._links, observed, self._destination)
-        self._install(files)
-        for link in links:
-            _files.make_directory_of(link.path)
-            _files.make_link(link.path, link.target)
-        # Write the record last, so that it never names a file that was not installed.
-        _observe.add_to_record(self.modes)
-        return bool(files or links)
-
-    def conflicting_links(self) -> list[str]:
-        """Paths where a link is wanted, but a file that this collection did not create exists."""
-        observed = self.observe()
-        return [link.path for link in self._links if _plan.is_foreign(observed.get(link.path), self._destination)]
-
-    def _install(self, files: list[dict[str, Any]]) -> None:
-        needed = sum(file["size"] for file in files)
-        short = _plan.shortage(path=self._destination, free=_files.free_bytes(self._destination), needed=needed)
-        if files and short:
-            raise _host.HostError(short)
-        folders = _observe.folders_of(file["path"] for file in files)
-        for folder in folders:
-            _files.make_directory(folder)
-        try:
-            # Decompression and hashing release the GIL, so threads run in parallel.
-            with ThreadPoolExecutor(min(4, os.cpu_count() or 1)) as threads:
-                list(threads.map(self._prepare, files))
-            for file in files:
-                _files.rename_file(_temporary(file["path"]), file["path"])
-                self._digests.remember(file["path"], file["sha256"])
-        finally:
-            for file in files:
-                _files.remove_file(_temporary(file["path"]))
-        for folder in folders:
-            _files.sync_directory(folder)
-
-    def _prepare(self, file: dict[str, Any]) -> None:
-        """Write a file to its temporary name and verify it."""
-        if file["url"]:
-            source, remedy = _download.shown(file["url"]), "Put the file that is pinned on the mirror"
-            found = self._pull(file)
-        elif self._bundle is None or file["offset"] is None:
-            raise _host.HostError(f"{file['path']} is not as it was when the host was observed. Run again.")
-        else:
-            source, remedy = "What the control node sent", "Run again"
-            found = _write(file, _unpacked(_files.read_blocks(self._bundle, offset=file["offset"], length=file["length"])))
-        if found != file["sha256"]:
-            raise _host.HostError(
-                f"{source} for {file['path']} has SHA-256 {found}, but {file['sha256']} is expected. Nothing was installed. {remedy}."
-            )
-
-    def _pull(self, file: dict[str, Any]) -> str:
-        """Download a file to its temporary name. Returns its SHA-256."""
-
-        def write(body: _download.Body) -> str:
-            found = _write(file, body.blocks)
-            if found != file["sha256"] and not body.delimited:
-                raise _download.Temporary(f"the response has no length and may have ended early: its SHA-256 is not {file['sha256']}")
-            return found
-
-        try:
-            return _download.Client(open_url, on_retry=self.retries.append).download(file["url"], write)
-        except _download.DownloadError as error:
-            raise _host.HostError(
-                f"Downloading {_download.shown(file['url'])} failed: {error}. Nothing was installed. See that this host reaches the mirror, or set "
-                "artifacts_delivery to push."
-            ) from error
-
-
-def _write(file: dict[str, Any], blocks: Iterable[bytes]) -> str:
-    return _files.write_blocks(_temporary(file["path"]), blocks, mode=file["mode"])
-
-
-def _temporary(path: str) -> str:
-    # A constant name: the next run overwrites what a killed run left behind.
-    return os.path.join(os.path.dirname(path), f".{os.path.basename(path)}.new")
-
-
-def _unpacked(blocks: Iterator[bytes]) -> Iterator[bytes]:
-    try:
-        yield from _compression.decompress(blocks)
-    except _compression.CompressionError as error:
-        raise _host.HostError(f"Unpacking what the control node sent failed: {error}. Nothing was installed; run again.") from error
-
-
 def _run(module: _module.HostModule) -> dict[str, Any]:
     params = module.params
     with _files.locked("artifacts"):
         digests = _files.Digests(_observe.DIGESTS).load()
-        on_host = ArtifactsOnHost(params, digests)
+        remedy = "See that this host reaches the mirror, or set artifacts_delivery to push"
+        on_host = _apply.ArtifactsOnHost(params, digests, open_url=open_url, download_remedy=remedy)
         changed = False
         try:
             if params["state"] == "present" and not module.check_mode:

@@ -34,6 +34,16 @@ options:
       - Directory of the inventory.
     type: path
     required: true
+  has_hook:
+    description:
+      - Whether the hook C(new_spare) can make spares. Then too few of them are no reason to refuse, and RV(machines) says which to make.
+    type: bool
+    default: false
+  key:
+    description:
+      - With O(state=provided), the key of the machine, from RV(machines).
+    type: str
+    default: ""
   members:
     description:
       - Names of the etcd members, as in the topology.
@@ -82,14 +92,15 @@ options:
   state:
     description:
       - V(decided) returns a decision.
+      - V(provided) records that the hook has made the machine O(key). V(decided) does not ask for it again.
       - V(begun) records that the members are being replaced. Call it before the first change, so that an interrupted replacement can be resumed.
       - V(finished) records that all steps are done. Until then V(decided) returns V(heal), also if the spare already votes.
       - V(cancelled) decides again, and removes replacements from the record whose old members are running again.
-      - V(begun), V(finished) and V(cancelled) write files. First take the lock of the inventory with M(quorate.kubernetes.topology).
+      - V(provided), V(begun), V(finished) and V(cancelled) write files. First take the lock of the inventory with M(quorate.kubernetes.topology).
       - Before V(cancelled), query the members after you have the lock. Otherwise the record of a replacement that is still running could be lost.
       - V(forgotten) is the deprecated name of V(cancelled).
     type: str
-    choices: [decided, begun, finished, cancelled, forgotten]
+    choices: [decided, provided, begun, finished, cancelled, forgotten]
     default: decided
   version:
     description:
@@ -153,6 +164,11 @@ promoted:
   returned: with O(state=decided) and O(state=cancelled)
   type: list
   elements: str
+machines:
+  description: The spares to make first, each with the dead C(member) and a C(key) that is the same in every call.
+  returned: with O(state=decided) and O(state=cancelled)
+  type: list
+  elements: dict
 advice:
   description: What to change in the inventory, one line each.
   returned: with O(state=begun)

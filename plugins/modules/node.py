@@ -76,12 +76,15 @@ options:
       - V(drained) cordons the nodes and evicts their pods. Static pods, finished pods and DaemonSet pods stay.
       - V(absent) deletes the Node objects, and the pods that are left on them. First drain the nodes and stop their kubelets, or the nodes register
         again.
+      - V(initialized) waits until a cloud controller manager has initialized the nodes. A node without a provider ID gets the taint that starts
+        this. If the time is over first, it loses the taint again.
     type: str
     choices:
       - present
       - cordoned
       - uncordoned
       - drained
+      - initialized
       - absent
     default: present
   wait_ready:
@@ -236,7 +239,13 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _drain_apply, _drain_plan, _node_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
+    _client,
+    _cloud_plan,
+    _drain_apply,
+    _drain_plan,
+    _node_plan,
+)
 
 _PROPERTIES: dict[str, Any] = {
     "labels": {"type": "dict"},
@@ -256,7 +265,7 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     },
     "state": {
         "type": "str",
-        "choices": ["present", "cordoned", "uncordoned", "drained", "absent"],
+        "choices": ["present", "cordoned", "uncordoned", "drained", "initialized", "absent"],
         "default": "present",
     },
     "wait_ready": {"type": "list", "elements": "str", "default": []},
@@ -362,6 +371,21 @@ class Nodes:
         if self._options["uncordon_on_failure"]:
             self._apply(self._changes(self._live(), state="uncordoned"), state="uncordoned")
 
+    def initialized(self) -> dict[str, Any]:
+        """Hand the nodes over to the cloud controller manager, and wait for it."""
+
+        def pending() -> list[str]:
+            nodes = self._live()
+            self._apply(change for change in self._changes(nodes) if change.before is not None)
+            return _cloud_plan.uninitialized([want.name for want in self._wanted], nodes)
+
+        waiting = self._wait(pending)
+        if waiting and _client.wait_part(self._options)[1]:
+            nodes = self._live()
+            known = [want for want in self._wanted if want.name in nodes]
+            self._apply(_node_plan.changes("taken_back", known, nodes, by="", force=False), state="taken_back")
+        return self._result(waiting)
+
     def absent(self) -> dict[str, Any]:
         """Delete the Node objects, and the pods that are left on them. Otherwise Kubernetes replaces these pods only a minute later."""
         for change in self._changes(self._live()):
@@ -438,6 +462,7 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
         "cordoned": nodes.cordoned,
         "uncordoned": nodes.uncordoned,
         "drained": nodes.drained,
+        "initialized": nodes.initialized,
         "absent": nodes.absent,
     }
     result = verbs[parameters["state"]]()

@@ -73,6 +73,9 @@ nodes:
       description: Its taints.
       type: list
       elements: dict
+    annotations:
+      description: Its annotations that start with C(quorate.io/).
+      type: dict
 executions:
   description: How many times the host was contacted.
   returned: always

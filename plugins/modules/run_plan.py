@@ -46,6 +46,10 @@ options:
       action:
         description: The decision of M(quorate.kubernetes.etcd_healing).
         type: str
+      needs_machines:
+        description: Whether the hook C(new_spare) has to run first.
+        type: bool
+        default: false
       resumes:
         description: Whether an earlier run has recorded a replacement.
         type: bool

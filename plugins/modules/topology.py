@@ -141,6 +141,14 @@ topology:
       returned: success
       type: dict
       sample: {cluster_domain: cluster.local}
+    pools:
+      description: Each pool of C(cluster_pools) with its defaults, and without its C(settings).
+      type: dict
+      returned: always
+    has_cloud_provider:
+      description: Whether C(cluster_cloud_provider) is V(external).
+      returned: success
+      type: bool
     hooks:
       description: Path of the tasks file for each hook that C(cluster_hooks) sets.
       returned: success

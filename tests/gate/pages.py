@@ -134,6 +134,7 @@ PORTS = "| Local port | Component | For |"
 METRICS = "| Component | Metrics |"
 UNITS = "| Unit | On |"
 HOSTS = {
+    "pool_approver": "masters, if the cluster has pools",
     "etcd": "hosts of etcd",
     "master": "masters",
     "node": "masters and workers",

@@ -116,6 +116,7 @@ CONTROL_NODE_PATHS = {
     "monitoring_directory",
     "pki_admin_kubeconfig",
     "pki_archive_directory",
+    "pools_user_data_directory",
     "reset_control_node_paths",
     "status_directory",
 }
@@ -289,10 +290,11 @@ def imported_utilities(path: Path) -> set[Path]:
     return {file for file in files if file.is_file()}
 
 
-def test_module_utils_has_only_what_modules_import() -> None:
+def test_module_utils_has_only_what_runs_on_hosts() -> None:
     """All other code belongs into plugin_utils, where it need not run with Python 3.9."""
     reached: set[Path] = set()
-    found = set(ROOT.glob("plugins/modules/*.py"))
+    programs = {ROOT / f"plugins/module_utils/_pools/_{name}.py" for name in ("agent", "approver")}
+    found = {*ROOT.glob("plugins/modules/*.py"), *programs}
     while found:
         reached |= found
         found = {utility for path in found for utility in imported_utilities(path)} - reached
@@ -394,6 +396,7 @@ def test_build_includes_all_files_that_a_run_needs() -> None:
         "monitoring/client.key",
         "admin.kubeconfig",
         "anna.kubeconfig",
+        "user_data/web.cloud-init.txt",
         "admin.kubeconfig.backup-20260101T000000Z.bak",
         ".quorate-run",
     ],

@@ -34,7 +34,8 @@ PLAIN_HTTP_LISTENERS = {
         if component.metrics.startswith("http://")
     ),
 }
-SERVICE_USERS = {component.file: component.user for component in _component_table.components() if component.user}
+# Processes are told apart by their program, and Ansible runs Python too.
+SERVICE_USERS = {one.file: one.user for one in _component_table.components() if one.user and one.file != "python3"}
 # On nodes, the log shipper reads the logs of pods, which belong to root.
 LOG_SHIPPER, CAP_DAC_READ_SEARCH = "otelcol-contrib", 1 << 2
 

@@ -12,6 +12,7 @@ import dataclasses
 import math
 import os
 import subprocess
+import sys
 import time
 from collections.abc import Callable, Mapping, Sequence
 
@@ -60,6 +61,12 @@ def run(
         output = (completed.err.strip() or completed.out.strip())[-2000:]
         raise HostError(f"'{shown}' failed with exit code {completed.code}: {output}")
     return completed
+
+
+def say(text: str) -> None:
+    """Write a line to the journal. Only for programs that run as units, not for modules."""
+    sys.stdout.write(f"{text}\n")
+    sys.stdout.flush()
 
 
 def wait_until(predicate: Callable[[], bool], *, timeout: float, poll: float = POLL_SECONDS, lasting: float = 0.0) -> bool:

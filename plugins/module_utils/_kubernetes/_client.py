@@ -131,7 +131,9 @@ def client_context(identity: Identity) -> ssl.SSLContext:
 class Client:
     """Client of one API server. It reuses one connection, and opens a new one if that fails."""
 
-    def __init__(self, server: str, *, context: Optional[ssl.SSLContext], timeout: float = 15.0, patience: float = 15.0) -> None:
+    def __init__(
+        self, server: str, *, context: Optional[ssl.SSLContext], timeout: float = 15.0, patience: float = 15.0, token: str = ""
+    ) -> None:
         """Prepare a client. It connects with the first request.
 
         Args:
@@ -139,11 +141,13 @@ class Client:
             context: TLS context; None only if the URL is plain HTTP.
             timeout: seconds that one request may take.
             patience: seconds during which a request is retried if the server is unavailable or overloaded.
+            token: a bearer token, for a context without a client certificate.
         """
         self.server = server.rstrip("/")
         self._context = context
         self._timeout = timeout
         self._patience = patience
+        self._authorization = {"Authorization": f"Bearer {token}"} if token else {}
         self.warnings: list[str] = []
         """Warnings of the API server, for example about deprecated API versions."""
         self._connection: Optional[http.client.HTTPConnection] = None
@@ -294,6 +298,29 @@ class Client:
             return json.loads(text) if text else {}
         raise self._error(f"{method} {self.server}{path}", status, text)
 
+    def await_change(self, path: str, *, query: Mapping[str, str], since: str, seconds: int) -> None:
+        """Wait until an object of a collection changes after a resource version, at most for some seconds."""
+        target = f"{path}?{urllib.parse.urlencode({**query, 'watch': 'true', 'resourceVersion': since, 'timeoutSeconds': seconds})}"
+        try:
+            # A watch that is left early makes its connection useless for other requests.
+            self.close()
+            connection = self._connect()
+            connection.timeout = seconds + self._timeout
+            connection.request("GET", target, headers={"User-Agent": "quorate.kubernetes", **self._authorization})
+            with connection.getresponse() as response:
+                if response.status != 200:
+                    raise self._error(f"GET {self.server}{path}", response.status, response.read().decode("utf-8", "replace"))
+                response.read(1)
+        except (OSError, http.client.HTTPException) as error:
+            raise KubernetesError(f"Watching {self.server}{path} failed: {type(error).__name__}: {error}.") from error
+        finally:
+            self.close()
+
+    def use(self, context: ssl.SSLContext) -> None:
+        """Send the next requests with other certificates."""
+        self.close()
+        self._context = context
+
     def close(self) -> None:
         if self._connection:
             self._connection.close()
@@ -303,7 +330,7 @@ class Client:
         fresh = self._connection is None
         try:
             connection = self._connection or self._connect()
-            connection.request(method, target, content, dict(headers))
+            connection.request(method, target, content, {**headers, **self._authorization})
             response = connection.getresponse()
             self._note_warnings(response.headers.get_all("Warning") or [])
             return response.status, response.read().decode("utf-8", "replace")

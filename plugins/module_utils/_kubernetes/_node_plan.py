@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan, _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._object_text import yaml_lines
 
 APPLIED = "quorate.io/applied"
@@ -117,7 +117,7 @@ def changes(state: str, wants: Iterable[Wanted], nodes: Mapping[str, Mapping[str
     """Changes that bring nodes into a state.
 
     Args:
-        state: C(present), C(cordoned), C(uncordoned), C(drained) or C(absent).
+        state: C(present), C(cordoned), C(uncordoned), C(drained), C(initialized) or C(absent). C(taken_back) undoes C(initialized).
         wants: the nodes to change.
         nodes: the nodes of the cluster by name.
         by: value of the annotation that marks a cordon of the collection.
@@ -125,7 +125,7 @@ def changes(state: str, wants: Iterable[Wanted], nodes: Mapping[str, Mapping[str
     """
     wants = list(wants)
     missing = [want.name for want in wants if want.name not in nodes]
-    if missing and state not in ("present", "absent"):
+    if missing and state not in ("present", "absent", "initialized"):
         raise NodeError(f"The cluster has no node {', '.join(missing)}. Its nodes are {', '.join(sorted(nodes)) or 'none'}.")
     if state == "absent":
         return [Change(want.name, before=nodes[want.name]) for want in wants if want.name in nodes]
@@ -135,6 +135,8 @@ def changes(state: str, wants: Iterable[Wanted], nodes: Mapping[str, Mapping[str
         before = live or {"metadata": {"name": want.name}}
         if state == "present":
             patch = metadata_patch(before, want)
+        elif state in ("initialized", "taken_back"):
+            patch = _cloud_plan.hand_over_patch(before) if state == "initialized" else _cloud_plan.take_back_patch(before)
         else:
             patch = uncordon_patch(before, force=force) if state == "uncordoned" else cordon_patch(before, by=by)
         if patch or live is None:
@@ -170,6 +172,11 @@ def report_without_server(parameters: Mapping[str, Any]) -> dict[str, Any]:
 
 def waiting_failed(state: str, lines: Sequence[str], *, seconds: float) -> str:
     """The error message if nodes were not drained, or did not become ready, in time."""
+    if state == "initialized":
+        return (
+            f"The cloud controller manager has not initialized all nodes within {seconds:g} s: {'. '.join(lines)}. Its log says why. It has to find "
+            "a machine with the name and the address of each node. Nodes that took pods before take them again."
+        )
     goal = "The nodes could not be drained" if state == "drained" else "The nodes are not ready"
     rest = " They stay as they are; remove the cause and run again."
     return f"{goal} within {seconds:g} s: " + ". ".join(lines) + "." + rest
@@ -207,7 +214,9 @@ def _applied(annotations: Mapping[str, str]) -> dict[str, list[str]]:
         known = json.loads(annotations.get(APPLIED, "{}"))
     except ValueError:
         return {}
-    return known if isinstance(known, dict) else {}
+    # A node can write its own annotations.
+    lists = {name: keys for name, keys in known.items() if isinstance(keys, list)} if isinstance(known, dict) else {}
+    return {name: [key for key in keys if isinstance(key, str)] for name, keys in lists.items()}
 
 
 def _record(ours: Mapping[str, list[str]], want: Wanted) -> Optional[str]:
@@ -364,4 +373,5 @@ def summary(node: Mapping[str, Any]) -> dict[str, Any]:
         "cordoned_by": (metadata.get("annotations") or {}).get(CORDONED_BY, "") if _is_ours(node) else "",
         "labels": dict(metadata.get("labels") or {}),
         "taints": list(spec.get("taints") or []),
+        "annotations": {key: value for key, value in (metadata.get("annotations") or {}).items() if key.startswith("quorate.io/")},
     }

@@ -30,7 +30,7 @@ def node(name: str | None = None, server: str | None = None) -> tuple[dict[str, 
     found = json.loads(answer.body)
     return {
         "metadata": {key: found["metadata"].get(key) for key in ("name", "labels", "annotations")},
-        "spec": {key: found.get("spec", {}).get(key) for key in ("podCIDR", "taints", "unschedulable")},
+        "spec": {key: found.get("spec", {}).get(key) for key in ("podCIDR", "providerID", "taints", "unschedulable")},
         "status": {key: found.get("status", {}).get(key) for key in ("conditions", "nodeInfo")},
     }, False
 

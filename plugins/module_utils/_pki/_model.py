@@ -12,6 +12,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 AUTHORITIES = ("kubernetes", "etcd", "front_proxy")
+POOLS = "pools"
+"""The authority of the nodes of pools. Only clusters with pools have it, and only their controller managers sign with it."""
+ALL_AUTHORITIES = (*AUTHORITIES, POOLS)
 USAGES = ("server", "client")
 # An authority that expires within a day is refused when it has to sign. 100 years is an arbitrary upper limit.
 SHORTEST_AUTHORITY_DAYS, LONGEST_DAYS = 2, 36500
@@ -26,6 +29,7 @@ COMPONENTS = (
     "kubelet",
     "metrics-proxy",
     "metrics-server",
+    "pool-approver",
 )
 """Components with certificates. The names of their certificates start with them."""
 ALL = "all"

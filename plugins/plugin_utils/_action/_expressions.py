@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 import functools
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -105,6 +105,14 @@ class Evaluator:
     @functools.cached_property
     def _with_defaults(self) -> Any:
         return _ansible.templar_with(self._templar, available_variables={**_of_roles(), **self._own})
+
+    def given(self) -> Mapping[str, Any]:
+        """The variables that are not empty."""
+        return self._own
+
+    def as_in_roles(self, converted: Iterable[str]) -> dict[str, Any]:
+        """All variables that a task of the roles would have, with these converted as by L(for_roles)."""
+        return {**_of_roles(), **self._own, **{name: self.for_roles(name) for name in converted}}
 
     def evaluate(self, expression: Any) -> Value:
         """The value of an expression, or C(OMIT). The defaults are tried second, so that the filter C(default) keeps its meaning."""

@@ -105,7 +105,10 @@ _TAINT = by_name(nullable(TEXT))
 _NODE = fields(
     {
         "metadata": fields({"name": TEXT, "labels": nullable(by_name(TEXT)), "annotations": nullable(by_name(TEXT))}),
-        "spec": fields({"taints": nullable(items(_TAINT)), "unschedulable": nullable(BOOLEAN)}, {"podCIDR": nullable(TEXT)}),
+        "spec": fields(
+            {"taints": nullable(items(_TAINT)), "unschedulable": nullable(BOOLEAN)},
+            {"podCIDR": nullable(TEXT), "providerID": nullable(TEXT)},
+        ),
         "status": fields(
             {"conditions": nullable(items(by_name(nullable(TEXT)))), "nodeInfo": nullable(by_name(lambda _path, _value: iter(())))}
         ),

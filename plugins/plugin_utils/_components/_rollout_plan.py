@@ -11,6 +11,7 @@ from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools_model
 
 # Stages in their order. One play changes the hosts of each stage.
 JOIN_ETCD = "join_etcd"
@@ -169,7 +170,7 @@ def _control_plane_steps(plans: Mapping[str, HostPlan], cluster: Cluster) -> lis
         for host, actions in changed.items():
             chosen = {
                 name: actions[name]
-                for name in _cluster_state.CONTROLLERS
+                for name in (*_cluster_state.CONTROLLERS, _pools_model.APPROVER)
                 if name in actions and (cluster.leaders.get(name) == host) is leading
             }
             if chosen:

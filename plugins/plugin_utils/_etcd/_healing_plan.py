@@ -10,6 +10,7 @@ control node can reach it.
 from __future__ import annotations
 
 import dataclasses
+import hashlib
 from collections.abc import Mapping, Sequence
 from typing import Any, Optional
 
@@ -54,6 +55,7 @@ class State:
         dead: voters whose process answers no other member.
         unhealthy: voters that answer, but do not serve linearizable reads.
         answered: voters that the control node has asked on their own hosts.
+        cluster: the ID of the cluster.
     """
 
     problem: str = ""
@@ -62,6 +64,11 @@ class State:
     dead: tuple[str, ...] = ()
     unhealthy: tuple[str, ...] = ()
     answered: tuple[str, ...] = ()
+    cluster: str = ""
+
+    def key(self, name: str) -> str:
+        """What identifies the machine that replaces a member. Every run on every control node computes the same, so it must never change."""
+        return hashlib.sha256(f"{self.cluster} {self.entries[name].identity}".encode()).hexdigest()[:16]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -88,15 +95,18 @@ class Memory:
         since: for each dead member, since when every check has found it dead.
         attempts: when healings were started.
         unfinished: spares whose healing was started, and has not come to its last step.
+        provided: keys of the dead members for which the hook new_spare has run to its end.
     """
 
     looked: float = 0.0
     since: Mapping[str, float] = dataclasses.field(default_factory=dict)
     attempts: tuple[float, ...] = ()
     unfinished: tuple[str, ...] = ()
+    provided: tuple[str, ...] = ()
 
     def as_data(self) -> dict[str, Any]:
-        return {"looked": self.looked, "since": dict(self.since), "attempts": list(self.attempts), "unfinished": list(self.unfinished)}
+        lists = {"attempts": list(self.attempts), "unfinished": list(self.unfinished), "provided": list(self.provided)}
+        return {"looked": self.looked, "since": dict(self.since), **lists}
 
     @staticmethod
     def of(data: Any) -> Memory:
@@ -107,6 +117,7 @@ class Memory:
                 since={str(name): float(time) for name, time in data["since"].items()},
                 attempts=tuple(sorted(float(time) for time in data["attempts"])),
                 unfinished=tuple(str(name) for name in data.get("unfinished", ())),
+                provided=tuple(str(key) for key in data.get("provided", ())),
             )
         except (AttributeError, KeyError, TypeError, ValueError):
             return Memory()
@@ -114,11 +125,12 @@ class Memory:
 
 @dataclasses.dataclass(frozen=True)
 class Decision:
-    """What to do now, with which members, and why."""
+    """What to do now, with which members, and why. C(need_machine) are those for which the hook new_spare has to make a spare first."""
 
     action: str
     reason: str
     members: tuple[str, ...] = ()
+    need_machine: tuple[str, ...] = ()
 
 
 def view_of(answer: Any) -> View:
@@ -163,7 +175,7 @@ def state(views: Mapping[str, View]) -> State:
         )
     dead = tuple(name for name in voters if not merged[name].live)
     unhealthy = tuple(name for name in voters if merged[name].live and not merged[name].healthy)
-    return State(entries=merged, dead=dead, unhealthy=unhealthy, answered=tuple(asked))
+    return State(entries=merged, dead=dead, unhealthy=unhealthy, answered=tuple(asked), cluster=lists.pop()[0])
 
 
 def _merge(views: Sequence[Mapping[str, Entry]]) -> dict[str, Entry]:
@@ -191,11 +203,21 @@ def remember(memory: Memory, seen: State, *, now: float, gap: float) -> Memory:
         return memory
     continued = 0 <= now - memory.looked <= gap
     since = {name: min(memory.since.get(name, now), now) if continued else now for name in seen.dead}
-    return dataclasses.replace(memory, looked=now, since=since, attempts=tuple(time for time in memory.attempts if 0 <= now - time < DAY))
+    attempts = tuple(time for time in memory.attempts if 0 <= now - time < DAY)
+    provided = tuple(key for key in map(seen.key, seen.dead) if key in memory.provided)
+    return dataclasses.replace(memory, looked=now, since=since, attempts=attempts, provided=provided)
 
 
 def decide(
-    seen: State, *, memory: Memory, limits: Limits, now: float, members: Sequence[str], spares: Sequence[str], replaced: Mapping[str, str]
+    seen: State,
+    *,
+    memory: Memory,
+    limits: Limits,
+    now: float,
+    members: Sequence[str],
+    spares: Sequence[str],
+    replaced: Mapping[str, str],
+    has_hook: bool = False,
 ) -> Decision:
     """Decide what to do after a check.
 
@@ -207,6 +229,7 @@ def decide(
         members: members by the inventory and the record of replacements.
         spares: the unused spares.
         replaced: recorded replacements that are not in the inventory yet: the spare of each replaced member. Some may be unfinished.
+        has_hook: whether the hook new_spare can make spares.
     """
     if seen.problem:
         return Decision(WAIT if seen.transient else REFUSE, seen.problem)
@@ -231,7 +254,7 @@ def decide(
             REFUSE,
             f"{_names(unknown)} does not answer, and is not a member in the inventory. Remove it from etcd, or add it to the inventory.",
         )
-    return _replace(seen, memory=memory, limits=limits, now=now, spares=spares)
+    return _replace(seen, memory=memory, limits=limits, now=now, spares=spares, has_hook=has_hook)
 
 
 def promoted(seen: State, *, memory: Memory, replaced: Mapping[str, str]) -> dict[str, str]:
@@ -241,7 +264,7 @@ def promoted(seen: State, *, memory: Memory, replaced: Mapping[str, str]) -> dic
     return {member: spare for member, spare in replaced.items() if spare in memory.unfinished and spare in seen.answered}
 
 
-def _replace(seen: State, *, memory: Memory, limits: Limits, now: float, spares: Sequence[str]) -> Decision:
+def _replace(seen: State, *, memory: Memory, limits: Limits, now: float, spares: Sequence[str], has_hook: bool) -> Decision:
     waited = {name: now - memory.since.get(name, now) for name in seen.dead}
     recent = [name for name in seen.dead if waited[name] < limits.after]
     if recent:
@@ -251,12 +274,18 @@ def _replace(seen: State, *, memory: Memory, limits: Limits, now: float, spares:
     if problem:
         return Decision(REFUSE, problem, seen.dead)
     causes = "; ".join(f"{name}: {seen.entries[name].cause or 'no answer'}" for name in seen.dead)
-    if len(spares) < len(seen.dead):
+    lacking = max(0, len(seen.dead) - len(spares))
+    provided = [name for name in seen.dead if seen.key(name) in memory.provided]
+    need_machine = tuple(name for name in seen.dead if has_hook and name not in provided)[:lacking]
+    if lacking and not need_machine:
         left = f"the group etcd_spares has {_names(spares)} left" if spares else "the group etcd_spares has no host left"
-        return Decision(REFUSE, f"{_names(seen.dead)} would be replaced, but {left}. Add a host to it. Causes: {causes}.", seen.dead)
-    return _apply_limits(
-        limits, memory, now, Decision(HEAL, f"{_names(seen.dead)} is dead ({causes}), and the others keep their quorum.", seen.dead)
-    )
+        made = f" The hook new_spare has run for {_names(provided)}, and does not run again: look for its machine." if provided else ""
+        return Decision(
+            REFUSE, f"{_names(seen.dead)} would be replaced, but {left}.{made} Add a host to the group. Causes: {causes}.", seen.dead
+        )
+    first = f" The hook new_spare makes a spare for {_names(need_machine)} first." if need_machine else ""
+    reason = f"{_names(seen.dead)} is dead ({causes}), and the others keep their quorum.{first}"
+    return _apply_limits(limits, memory, now, Decision(HEAL, reason, seen.dead, need_machine))
 
 
 def _apply_limits(limits: Limits, memory: Memory, now: float, wanted: Decision) -> Decision:

@@ -15,6 +15,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts impo
 
 OLDEST_PYTHON = (3, 9)
 SELINUX_ENFORCES = "/sys/fs/selinux/enforce"
+RED_HAT_NAMES = {"conntrack": "conntrack-tools", "iptables": "iptables-nft", "mount": "util-linux"}
+"""Packages that have another name than in Debian."""
+
 FIREWALLD = "firewalld"
 MEBIBYTE, GIBIBYTE = 1 << 20, 1 << 30
 

@@ -5,7 +5,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import label_key_problem, label_value_problem, taint_problem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
@@ -39,17 +40,22 @@ def _placement_problems(inventory: Inventory, host: str) -> Iterator[Problem]:
         value = inventory.of(host, name, "")
         if label_value_problem(value):
             yield problem(f"{name} {show(value)} {label_value_problem(value)}")
-    for key, value in inventory.of(host, "node_labels", {}).items():
+    yield from map(problem, reasons(inventory.of(host, "node_labels", {}), inventory.of(host, "node_taints", []), prefix="node_"))
+
+
+def reasons(labels: Mapping[str, Any], taints: Sequence[str], *, prefix: str) -> Iterator[str]:
+    """What is wrong with the labels and taints of a node. C(prefix) starts the names of their variables."""
+    for key, value in labels.items():
         reason = label_key_problem(key) or ("belongs to kubelet, which sets it itself" if key in OF_KUBELET else "")
         if reason:
-            yield problem(f"the key {show(key)} in node_labels {reason}")
+            yield f"the key {show(key)} in {prefix}labels {reason}"
         if not isinstance(value, str):
-            yield problem(f"the value {show(value)} of {show(key)} in node_labels is no text: quote it")
+            yield f"the value {show(value)} of {show(key)} in {prefix}labels is no text: quote it"
         elif label_value_problem(value):
-            yield problem(f"the value {show(value)} of {show(key)} in node_labels {label_value_problem(value)}")
-    for taint in inventory.of(host, "node_taints", []):
+            yield f"the value {show(value)} of {show(key)} in {prefix}labels {label_value_problem(value)}"
+    for taint in taints:
         if taint_problem(taint):
-            yield problem(f"{show(taint)} in node_taints {taint_problem(taint)}")
+            yield f"{show(taint)} in {prefix}taints {taint_problem(taint)}"
 
 
 def kubelet_may_set(key: str) -> bool:

@@ -22,6 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _flags as _etcd_flags
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _pool_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import KUBERNETES, Inventory
 
 SMALLEST_SERVICE_NETWORK = 16
@@ -132,11 +133,12 @@ def _network_problems(inventory: Inventory) -> Iterator[Problem]:
         yield _problem("cluster_service_network", reason=f"{services} is too large: API servers take a /12 at most")
     pods = found.get("cluster_pod_network")
     if pods and _kubernetes_assigns_subnets(inventory):
-        nodes, room = len(inventory.nodes), 2 ** max(0, NODE_PREFIX - pods.prefixlen)
+        nodes, room = len(inventory.nodes) + _pool_checks.maximum(inventory), 2 ** max(0, NODE_PREFIX - pods.prefixlen)
         if nodes > room:
             yield _problem(
                 "cluster_pod_network",
-                reason=f"{pods} has room for {room} nodes, each of which gets a /{NODE_PREFIX} of it, but there are {nodes}",
+                reason=f"{pods} has room for {room} nodes, each of which gets a /{NODE_PREFIX} of it, but there are {nodes}"
+                + (" with the maximum of all pools" if nodes > len(inventory.nodes) else ""),
                 remedy="Choose a larger network, or smaller shares with node-cidr-mask-size in masters_controller_manager_flags",
             )
     if len(found) == 2 and found["cluster_pod_network"].overlaps(found["cluster_service_network"]):

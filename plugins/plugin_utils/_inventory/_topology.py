@@ -18,12 +18,14 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
     is_domain,
     node_name,
 )
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import Pool
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _expulsion,
     _group_checks,
     _host_checks,
     _label_checks,
+    _pool_checks,
     _ports,
     _setting_checks,
 )
@@ -109,6 +111,7 @@ class Api:
     local: str
     balanced: bool
     endpoint: str
+    has_own_endpoint: bool
     servers: Mapping[str, str]
     names: tuple[str, ...]
     addresses: tuple[str, ...]
@@ -128,7 +131,9 @@ class Topology:
     networks: Mapping[str, str]
     flannel_store: str
     fixed_settings: Mapping[str, str]
+    has_cloud_provider: bool
     hooks: Mapping[str, str]
+    pools: Mapping[str, Pool]
     services: Mapping[str, str]
     api: Api
     hosts: Mapping[str, Host]
@@ -163,6 +168,7 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     yield from _expulsion.problems(inventory.hosts, inventory.expulsions)
     yield from _label_checks.problems(inventory)
     yield from _setting_checks.problems(inventory)
+    yield from _pool_checks.problems(inventory)
 
 
 def topology(inventory: Inventory) -> Topology:
@@ -189,7 +195,9 @@ def topology(inventory: Inventory) -> Topology:
             "flannel_store": store,
             **_prefixes(inventory, store=store),
         },
+        has_cloud_provider=inventory.setting("cluster_cloud_provider") == "external",
         hooks={name: path for name, path in inventory.setting("cluster_hooks").items() if path},
+        pools=_pool_checks.pools(inventory),
         networks={"pods": inventory.setting("cluster_pod_network"), "services": str(services)},
         services={"api": str(services[1]), "dns": str(services[DNS_INDEX])},
         api=_api(inventory, service=str(services[1])),
@@ -245,6 +253,7 @@ def _api(inventory: Inventory, *, service: str) -> Api:
         local=f"https://{LOOPBACK}:{inventory.setting('cluster_api_local_port')}" if balanced else f"https://{text}",
         balanced=balanced,
         endpoint=f"https://{public_endpoint}",
+        has_own_endpoint=bool(text),
         servers={host: f"https://{inventory.address(host)}:{port}" for host in inventory.masters},
         names=tuple(sorted({*cluster, "localhost", *(name for name in extra_names if not address(name))})),
         addresses=tuple(sorted({LOOPBACK, service, *(name for name in extra_names if address(name))}, key=ipaddress.IPv4Address)),
@@ -265,6 +274,7 @@ def _host(inventory: Inventory, host: str, *, programs: str) -> Host:
         "worker": worker,
         **{option: (master or worker or member) and bool(inventory.of(host, option, False)) for option in _component_table.options()},
         "metrics_server": master and bool(inventory.of(host, "addons_metrics_server", False)),
+        "pool_approver": master and bool(inventory.of(host, "cluster_pools", {})),
         **{name: (master or worker) and inventory.option(host, "container_runtime_name") == name for name in _component_table.RUNTIMES},
     }
     taints = list(inventory.of(host, "node_taints", []))

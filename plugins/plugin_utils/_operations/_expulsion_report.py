@@ -26,6 +26,10 @@ def to_rotate(kinds: Collection[str], exposed: ExposedSecrets) -> list[str]:
             "the authority etcd: its client certificates read and write everything in etcd, and cannot be refused",
             "all Secrets of the cluster",
         ]
+    if "pool" in kinds:
+        lines.append(
+            "the token of its pool, with which other machines can join: raise its token_version, and run the playbooks site and user_data"
+        )
     if exposed.secrets:
         lines += [
             f"these Secrets, which its pods could read: {', '.join(exposed.secrets)}",
@@ -39,7 +43,7 @@ def report(hosts: Collection[str], *, kinds: Collection[str], exposed: ExposedSe
 
     Args:
         hosts: names of the expelled hosts.
-        kinds: their kinds, such as C(master) or C(worker).
+        kinds: their kinds, such as C(master) or C(worker). A node of a pool has the kind C(pool).
         exposed: what their pods could read.
         unreachable_masters: masters that did not answer, so that their API servers do not refuse the hosts yet.
     """

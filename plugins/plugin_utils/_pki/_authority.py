@@ -43,6 +43,8 @@ SIGNING_TRUSTED = "service_account/trusted.pub"
 NEXT_SIGNING_KEY, FORMER_SIGNING_KEY = "service_account/next.key", "service_account/former.key"
 ENCRYPTION_KEYS = "encryption/keys.json"
 FORMER_ENCRYPTION_KEYS = "encryption/former.json"
+TOKEN_KEY = "pools/token.key"
+"""The tokens of pools are derived from it."""
 
 
 PROGRAM_SECONDS = 60.0
@@ -163,7 +165,7 @@ class AuthorityStore:
     def problems(self) -> Iterator[str]:
         """Why secrets in the directory cannot be used. Files that do not exist are no problem."""
         checks: dict[str, Callable[[], object]] = {SIGNING_KEY: self.service_account_key, ENCRYPTION_KEYS: self.encryption_keys}
-        for authority in _model.AUTHORITIES:
+        for authority in _model.ALL_AUTHORITIES:
             key = f"{authority}/{KEY}"
             # If only the key exists, its certificate will be made.
             checks[key] = functools.partial(self.signer, authority) if self.exists(authority) else functools.partial(self.read_key, key)

@@ -54,20 +54,23 @@ class AuthorityStep:
 class AuthorityMaker:
     """Finds and creates what is missing in the directory of a store."""
 
-    def __init__(self, store: _authority.AuthorityStore, settings: Settings) -> None:
+    def __init__(self, store: _authority.AuthorityStore, settings: Settings, *, pools: bool = False) -> None:
+        self._authorities = _model.ALL_AUTHORITIES if pools else _model.AUTHORITIES
         self._store = store
         self._settings = settings
 
     def missing(self) -> list[str]:
-        """Missing authorities and secrets, by their names in the directory."""
+        """Missing authorities and secrets, by their names in the directory. That of pools has its own check, so that new pools do not stop heal."""
         authorities = [name for name in _model.AUTHORITIES if not self._store.exists(name)]
         return authorities + [name for name in SECRETS if not self._exists(name)]
 
     def steps(self) -> list[AuthorityStep]:
         """All steps that are needed, in order."""
         found = self._directory_steps()
-        for authority in _model.AUTHORITIES:
+        for authority in self._authorities:
             found += self._authority_steps(authority)
+        if _model.POOLS in self._authorities and not self._exists(_authority.TOKEN_KEY):
+            found.append(self._step("make", _authority.TOKEN_KEY, functools.partial(self.make_key, _authority.TOKEN_KEY)))
         found += self._service_account_steps()
         if not self._exists(_authority.ENCRYPTION_KEYS):
             found.append(self._step("make", _authority.ENCRYPTION_KEYS, self._make_encryption_keys))
@@ -90,7 +93,7 @@ class AuthorityMaker:
         """Fail if existing certificates or the settings cannot work. Return warnings. AuthorityStore.problems checks the keys."""
         self._refuse_days()
         warnings = []
-        for authority in _model.AUTHORITIES:
+        for authority in self._authorities:
             issuer = self._store.issuer(authority)
             if issuer is None:
                 continue
@@ -129,7 +132,7 @@ class AuthorityMaker:
             )
 
     def _directory_steps(self) -> list[AuthorityStep]:
-        folders = ("", *_model.AUTHORITIES, *(os.path.dirname(name) for name in SECRETS))
+        folders = ("", *self._authorities, *(os.path.dirname(name) for name in SECRETS))
         found = []
         for folder in dict.fromkeys(folders):
             path = self._store.path(folder).rstrip("/")
@@ -171,9 +174,9 @@ class AuthorityMaker:
         return found
 
     def _files(self) -> list[str]:
-        names = [f"{authority}/{name}" for authority in _model.AUTHORITIES for name in _AUTHORITY_FILES]
+        names = [f"{authority}/{name}" for authority in _model.ALL_AUTHORITIES for name in _AUTHORITY_FILES]
         names += [*SECRETS, _authority.SIGNING_TRUSTED, _authority.NEXT_SIGNING_KEY, _authority.FORMER_SIGNING_KEY]
-        names.append(_authority.FORMER_ENCRYPTION_KEYS)
+        names += [_authority.FORMER_ENCRYPTION_KEYS, _authority.TOKEN_KEY]
         return [name for name in names if self._exists(name)]
 
     def _is_weak(self, name: str) -> bool:

@@ -25,6 +25,8 @@ SIGNING_KEY = "/etc/kubernetes/kube-apiserver/service-account.key"
 CONTROLLER_SIGNING_KEY = "/etc/kubernetes/kube-controller-manager/service-account.key"
 PUBLIC_KEYS = "/etc/kubernetes/kube-apiserver/service-account.pub"
 ENCRYPTION_CONFIG = "/etc/kubernetes/kube-apiserver/encryption.yaml"
+KUBELET_CA = "/etc/kubernetes/kube-apiserver/kubelet-ca.crt"
+POOL_SIGNER = "/etc/kubernetes/kube-controller-manager/pool-ca.crt"
 LOAD_BALANCER_CONFIG = "/etc/kubernetes/load-balancer/haproxy.cfg"
 
 BUNDLES: Mapping[str, Mapping[str, str]] = {
@@ -42,7 +44,8 @@ KEYS: Mapping[str, Mapping[str, str]] = {
         CONTROLLER_SIGNING_KEY: "service_account",
         PUBLIC_KEYS: "service_account",
         ENCRYPTION_CONFIG: "encryption",
-    }
+    },
+    "pool_approver": {KUBELET_CA: "pools", POOL_SIGNER: "pools"},
 }
 """The key in each file, by the kind of host."""
 
@@ -64,6 +67,7 @@ CERTIFICATES: Mapping[str, Mapping[str, str]] = {
         "/etc/kubernetes/kube-proxy/pki/client.crt": "kubernetes",
     },
     "node_metrics": {"/etc/kubernetes/metrics-proxy/serving.crt": "kubernetes"},
+    "pool_approver": {"/etc/kubernetes/pool-approver/client.crt": "kubernetes"},
     "metrics_server": {"/etc/kubernetes/metrics-server/serving.crt": "kubernetes"},
     "flannel_kubernetes": {"/etc/kubernetes/flanneld/client.crt": "kubernetes"},
     "flannel_etcd": {"/etc/kubernetes/flanneld/pki/etcd-client.crt": "etcd"},
@@ -76,6 +80,12 @@ READERS: Mapping[str, Mapping[str, tuple[str, ...]]] = {
         API_SERVER: (ETCD_CA, KUBERNETES_CA, SIGNING_KEY, PUBLIC_KEYS, ENCRYPTION_CONFIG),
         "kube-controller-manager": (KUBERNETES_CA, CONTROLLER_SIGNING_KEY),
         "kube-scheduler": (KUBERNETES_CA,),
+    },
+    # These come after the kind master, and replace its entries.
+    "pool_approver": {
+        API_SERVER: (ETCD_CA, KUBERNETES_CA, SIGNING_KEY, PUBLIC_KEYS, ENCRYPTION_CONFIG, KUBELET_CA),
+        "kube-controller-manager": (KUBERNETES_CA, CONTROLLER_SIGNING_KEY, POOL_SIGNER),
+        "pool-approver": (KUBERNETES_CA,),
     },
     "node": {"kubelet": (KUBERNETES_CA,), "kube-proxy": (KUBERNETES_CA,)},
     "node_metrics": {"metrics-proxy": (KUBERNETES_CHAIN,)},

@@ -47,7 +47,7 @@ if TYPE_CHECKING:
 
 ADD, USE, DROP = STAGES = ("add", "use", "drop")
 SERVICE_ACCOUNT, ENCRYPTION = "service_account", "encryption"
-NAMES = (*_model.AUTHORITIES, SERVICE_ACCOUNT, ENCRYPTION)
+NAMES = (*_model.ALL_AUTHORITIES, SERVICE_ACCOUNT, ENCRYPTION)
 
 RUNNING = "rotation.json"
 PEM_END = "-----END PUBLIC KEY-----\n"
@@ -78,7 +78,7 @@ class Rotation:
 
     def has_expired(self, name: str) -> bool:
         """Whether this is an authority that has expired."""
-        return name in self._expired or (name in _model.AUTHORITIES and self._store.has_expired(name))
+        return name in self._expired or (name in _model.ALL_AUTHORITIES and self._store.has_expired(name))
 
     def steps(self, name: str) -> list[AuthorityStep]:
         """The steps of the next stage. Only the files of this directory are changed."""

@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _inputs
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _host_files, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _host_files, _pool_secrets, _x509
 
 Observation = Mapping[str, Any]
 
@@ -103,6 +103,10 @@ class _Check:
     def _content(self, path: str, name: str) -> str:
         if path in (_host_files.SIGNING_KEY, _host_files.CONTROLLER_SIGNING_KEY):
             return self._store.service_account_key()
+        if path == _host_files.KUBELET_CA:
+            return _pool_secrets.kubelet_bundle(self._store)
+        if path == _host_files.POOL_SIGNER:
+            return _pool_secrets.signer(self._store)
         if path == _host_files.PUBLIC_KEYS:
             return self._store.service_account_trusted()
         return self._store.chain(name) if path == _host_files.KUBERNETES_CHAIN else self._store.trusted(name)

@@ -16,6 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._bootstra
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS, LEAVING, LEAVING_ETCD
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _pool_secrets
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model
 
 Topology = Mapping[str, Any]
@@ -32,6 +33,8 @@ def cluster(topology: Topology, groups: Mapping[str, Sequence[str]]) -> _model.C
         leaving=list(groups.get(LEAVING, ())),
         leaving_etcd=list(groups.get(LEAVING_ETCD, ())),
         hooks=list(topology["hooks"]),
+        cloud_masters=list(topology["masters"]) if topology["has_cloud_provider"] else [],
+        cloud_nodes=list(topology["nodes"]) if topology["has_cloud_provider"] else [],
     )
 
 
@@ -62,6 +65,9 @@ def survey(topology: Topology, observations: Mapping[str, Observation], *, conne
     The kind of a host comes from the topology, because a compromised worker could claim to be a member of etcd.
     """
     with_quorum = [name for name in topology["etcd"] if has_quorum(observations.get(name, {}))]
+    masters = [name for name in topology["masters"] if name in observations]
+    recorded = {pool for name in masters for pool in _pool_secrets.recorded(observations[name]).get("token_versions", ())}
+    former_pools = sorted(recorded.difference(topology["pools"]))
     return _model.Survey(
         hosts=list(observations),
         masters=[name for name in topology["masters"] if name in observations or name in connected],
@@ -71,7 +77,15 @@ def survey(topology: Topology, observations: Mapping[str, Observation], *, conne
         prepare_system=[name for name, one in observations.items() if _needs_preparation(topology["hosts"][name], one)],
         with_options=[name for name in topology["etcd"] if name in observations and _has_options(topology, name, observations[name])],
         reboot_interrupted=[name for name, one in observations.items() if has_reboot_record(one)],
+        # Otherwise new machines could get a kubelet that is newer than an API server, or the address of a master that does not run yet.
+        pool_master=masters[:1] if topology["pools"] and masters == list(topology["masters"]) else [],
+        former_pools=former_pools,
+        any_pool_master=sorted(masters, key=lambda name: not _serves_api(observations[name]))[:1] if recorded or topology["pools"] else [],
     )
+
+
+def _serves_api(observation: Observation) -> bool:
+    return bool(observation["components"].get(_rollout_plan.API_SERVER, {}).get("unit", {}).get("active") == "active")
 
 
 def _needs_preparation(host: Mapping[str, Any], observation: Observation) -> bool:
@@ -139,13 +153,19 @@ def order(steps: Sequence[RolloutStep], *, nodes: Sequence[str], starts_masters:
     )
 
 
-def healing(topology: Topology, *, action: str, unreachable: Collection[str]) -> _model.Healing:
-    """C(action) is the decision of the module etcd_healing."""
+def healing(
+    topology: Topology, *, action: str, unreachable: Collection[str], needs_machines: bool = False, preview: bool = False
+) -> _model.Healing:
+    """C(action) is the decision of the module etcd_healing. A preview ends where it would need a new machine."""
+    members = [name for name in topology["etcd"] if name not in unreachable]
+    if action == "cancel":
+        return _model.Healing(ask_again=members)
+    if action != "heal" or (needs_machines and preview):
+        return _model.Healing()
+    if needs_machines:
+        return _model.Healing(make_spares=members)
     involved = dict.fromkeys([*topology["masters"], *topology["etcd"], *topology["etcd_spares"]])
-    return _model.Healing(
-        ask_again=[name for name in topology["etcd"] if name not in unreachable] if action == "cancel" else [],
-        take_part=[name for name in involved if name not in unreachable] if action == "heal" else [],
-    )
+    return _model.Healing(take_part=[name for name in involved if name not in unreachable])
 
 
 def replacement(

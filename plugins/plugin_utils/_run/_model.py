@@ -30,6 +30,8 @@ class Cluster:
     leaving: Hosts = ()
     leaving_etcd: Hosts = ()  # only their member of etcd leaves
     hooks: Sequence[str] = ()  # names of the hooks that the inventory has
+    cloud_masters: Hosts = ()  # all masters, if the cluster has a cloud provider
+    cloud_nodes: Hosts = ()  # likewise
 
 
 @dataclasses.dataclass(frozen=True)
@@ -44,6 +46,9 @@ class Survey:
     prepare_system: Hosts = ()  # lack a command, or run a firewall
     with_options: Hosts = ()  # only run etcd, and have or want optional components
     reboot_interrupted: Hosts = ()
+    pool_master: Hosts = ()  # one master, if the cluster has pools and all masters were observed
+    former_pools: Sequence[str] = ()  # masters have them, but the inventory does not
+    any_pool_master: Hosts = ()  # one master, at best with a running API server, if there are pools or former ones
     found_addresses: Mapping[str, str] = dataclasses.field(default_factory=dict)  # those that the topology lacks
 
 
@@ -106,6 +111,7 @@ class Healing:
     """The hosts that the playbook heal contacts after it has asked the members."""
 
     ask_again: Hosts = ()  # a member answers again, so its replacement is cancelled
+    make_spares: Hosts = ()  # the hook new_spare runs first, for any one of these
     take_part: Hosts = ()
 
 

@@ -10,6 +10,7 @@ from collections.abc import Collection, Iterable, Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _maintenance_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _upkeep
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
@@ -247,6 +248,15 @@ def _nodes(facts: Facts, reported: Collection[str]) -> Iterator[Finding]:
     if cordoned := [name for name, node in nodes.items() if node.cordoned]:
         what = f"{show_hosts(cordoned)} {are(cordoned)} cordoned"
         yield Finding(WARNING, NODES, what, f"kubectl uncordon {node_name(min(cordoned))}", tuple(cordoned))
+    if waiting := [name for name, node in nodes.items() if node.waits_for_cloud]:
+        what = f"the cloud controller manager has not initialized {show_hosts(waiting)}, so no pods start there"
+        yield Finding(WARNING, NODES, what, "kubectl --namespace=kube-system get pods", tuple(waiting))
+    for problem, names in grouped((node.problem, name) for name, node in nodes.items() if node.pool and node.problem).items():
+        yield Finding(WARNING, NODES, f"the agent of {show_hosts(names)} reports: {problem}", f"kubectl describe node {min(names)}", names)
+    for pool, wanted in facts.topology["pools"].items():
+        if 0 < wanted["maximum"] <= sum(node.pool == pool for node in nodes.values()):
+            what = f"the pool {pool} has its maximum of {wanted['maximum']} nodes, so no machine can join"
+            yield Finding(WARNING, NODES, what, f"kubectl get nodes --selector={POOL}={pool}")
     # Without any node, the list could not be read.
     built = [name for name in facts.topology["nodes"] if nodes and name in facts.hosts and facts.hosts[name].units]
     if missing := [name for name in built if name not in nodes and name not in reported]:

@@ -18,6 +18,8 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _problem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_FOLDER
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _system_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair, _x509
@@ -139,6 +141,9 @@ class Node:
     since: float = 0.0
     version: str = ""
     cordoned: bool = False
+    waits_for_cloud: bool = False
+    pool: str = ""
+    problem: str = ""  # as the agent of a pool reports it
 
 
 @dataclasses.dataclass(frozen=True)
@@ -346,6 +351,9 @@ def _node(entry: Mapping[str, Any]) -> Node:
         since=time_of(entry.get("since")),
         version=text(entry.get("version")).lstrip("v"),
         cordoned=bool(entry.get("cordoned")),
+        waits_for_cloud=_cloud_plan.is_tainted(_entries(entry.get("taints"))),
+        pool=text(_mapping(entry.get("labels")).get(_pools_model.POOL)),
+        problem=text(_mapping(entry.get("annotations")).get(_pools_model.PROBLEM)),
     )
 
 

@@ -72,7 +72,7 @@ def _authorities(facts: Facts) -> Iterator[Finding]:
             state = BROKEN if not_after <= facts.now else WARNING
             command = playbook(facts, "rotate_ca", f"-e rotate_only={name}")
             yield Finding(state, CERTIFICATES, f"the CA {name} {_ends(not_after, facts.now)}", command)
-    yield from _rotation(facts, CERTIFICATES, "rotate_ca", [name for name in facts.rotations if name in _pki_model.AUTHORITIES])
+    yield from _rotation(facts, CERTIFICATES, "rotate_ca", [name for name in facts.rotations if name in _pki_model.ALL_AUTHORITIES])
 
 
 def _rotation(facts: Facts, category: str, name: str, names: Sequence[str]) -> Iterator[Finding]:
@@ -82,7 +82,7 @@ def _rotation(facts: Facts, category: str, name: str, names: Sequence[str]) -> I
 
 
 def _keys(facts: Facts) -> Iterator[Finding]:
-    yield from _rotation(facts, KEYS, "rotate_keys", [name for name in facts.rotations if name not in _pki_model.AUTHORITIES])
+    yield from _rotation(facts, KEYS, "rotate_keys", [name for name in facts.rotations if name not in _pki_model.ALL_AUTHORITIES])
     for key, words in (("encryption", "encrypt Secrets"), ("service_account", "sign tokens")):
         digests = {name: host.keys[key] for name, host in facts.hosts.items() if key in host.keys}
         if len(set(digests.values())) > 1:
@@ -153,7 +153,9 @@ def _inventory(facts: Facts) -> Iterator[Finding]:
         yield Finding(WARNING, INVENTORY, f"{show_hosts(new)} {are(new)} in the inventory, but not built yet", site, new)
     for component, names in grouped(_missing_components(facts)).items():
         yield Finding(WARNING, INVENTORY, f"{component} is not installed yet on {show_hosts(names)}", site, names)
-    if nodes := sorted(facts.api.nodes.keys() - topology["hosts"].keys()):
+    if nodes := sorted(
+        name for name, node in facts.api.nodes.items() if name not in topology["hosts"] and node.pool not in topology["pools"]
+    ):
         what = f"{show_hosts(nodes)} {are(nodes)} in the cluster, but not in the inventory"
         yield Finding(WARNING, INVENTORY, what, f"kubectl describe node {nodes[0]}")
     if members := sorted({member.name for member in facts.etcd.members} - set(topology["etcd"])):

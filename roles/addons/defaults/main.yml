@@ -39,6 +39,13 @@ addons_flannel_store: "{{ cluster_topology.flannel_store }}"
 addons_objects: []
 addons_text: ""
 
+# The cloud controller manager, with cluster_cloud_provider: external. Likewise a list of dictionaries, and YAML text.
+addons_cloud_objects: []
+addons_cloud_text: ""
+
+# Whether a cloud controller manager runs, so that a run has it initialize all nodes. Set it if you install one by other means.
+addons_cloud_runs: "{{ addons_cloud_objects | quorate.kubernetes.as_list | length > 0 or addons_cloud_text | length > 0 }}"
+
 # Seconds to wait for the nodes, and then for the add-ons, to become ready.
 addons_ready_timeout: 180
 

@@ -109,6 +109,22 @@ argument_specs:
           - Your own objects, as YAML text with any number of documents.
         type: str
         default: ''
+      addons_cloud_objects:
+        description:
+          - Objects of the cloud controller manager. They are applied before all other add-ons, if C(cluster_cloud_provider) is V(external).
+        type: list
+        elements: dict
+        default: []
+      addons_cloud_text:
+        description:
+          - Objects of the cloud controller manager, as YAML text with any number of documents.
+        type: str
+        default: ''
+      addons_cloud_runs:
+        description:
+          - Whether a cloud controller manager runs. Then a run hands all nodes over to it, and waits until it has initialized them.
+          - By default true if the inventory has its objects. Set it if you install one by other means, such as Helm.
+        type: bool
       addons_ready_timeout:
         description:
           - Seconds to wait for the nodes, and then for the add-ons, to become ready.

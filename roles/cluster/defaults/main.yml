@@ -42,6 +42,12 @@ cluster_allow_even_etcd: false
 # Keep them outside the folder of the inventory, because Ansible would read them as inventory.
 cluster_hooks: {}
 
+# external, if a cloud controller manager looks after the nodes. Its manifests belong into addons_cloud_text.
+cluster_cloud_provider: none
+
+# Pools of workers that join by themselves, by name, such as {web: {network: 10.0.1.0/24, maximum: 20}}. See docs/howto/pools.md.
+cluster_pools: {}
+
 # Patterns of groups that look like a misspelt group of the collection, but are something else.
 cluster_foreign_groups: []
 

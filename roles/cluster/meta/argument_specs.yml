@@ -68,8 +68,8 @@ argument_specs:
       cluster_hooks:
         description:
           - Tasks files of yours that playbooks run before and after their own steps, by the name of the hook. The page docs/howto/hooks.md explains them.
-          - The names are C(before_run), C(after_run), C(before_upgrade), C(after_upgrade), C(before_host), C(after_host), C(before_drain) and
-            C(after_drain).
+          - The names are C(before_run), C(after_run), C(before_upgrade), C(after_upgrade), C(before_host), C(after_host), C(before_drain),
+            C(after_drain) and C(new_spare).
         type: dict
         default: {}
         options:
@@ -97,6 +97,22 @@ argument_specs:
           after_drain:
             description: When the node is drained.
             type: path
+          new_spare:
+            description: When heal has no spare for a dead member of etcd. It makes a machine, and puts it into the group C(etcd_spares).
+            type: path
+      cluster_cloud_provider:
+        description:
+          - With V(external), a cloud controller manager gives each node its provider ID, zone and addresses, and deletes the Nodes of machines
+            that are gone. The page docs/howto/cloud.md explains it.
+        type: str
+        choices: [none, external]
+        default: none
+      cluster_pools:
+        description:
+          - Pools of workers that join by themselves, by name. Each has C(network) and C(maximum), and may have C(names), C(labels), C(taints),
+            C(architectures), C(name_command), C(token_version) and C(settings). The page docs/howto/pools.md explains them.
+        type: dict
+        default: {}
       cluster_foreign_groups:
         description: Patterns of groups that look like a misspelt group of the collection, but are something else.
         type: list

@@ -18,6 +18,7 @@
       - /etc/kubernetes/cluster.json
       - /etc/kubernetes/kube-apiserver/authorization.yaml
       - /etc/kubernetes/flanneld/net-conf.json
+      - /etc/kubernetes/pool-approver/pools.json
       - /etc/firewalld/zones/trusted.xml
       - /etc/ufw/user.rules
       - /sys/fs/selinux/enforce

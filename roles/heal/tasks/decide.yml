@@ -10,6 +10,7 @@
     after: "{{ heal_after if __heal_patient else 0 }}"
     cooldown: "{{ heal_cooldown if __heal_patient else 0 }}"
     per_day: "{{ heal_per_day if __heal_patient else 0 }}"
+    has_hook: "{{ 'new_spare' in cluster_topology.hooks and not __heal_has_called_hook | default(false) }}"
     remember: "{{ __heal_patient }}"
   # One decision for all hosts.
   run_once: true
@@ -30,12 +31,5 @@
   run_once: true
   when: heal_mode != 'look'
 
-- name: Decide which hosts take part
-  ansible.builtin.import_role:
-    name: quorate.kubernetes.cluster
-    tasks_from: decide
-  vars:
-    __cluster_part: healing
-    __cluster_healing:
-      action: "{{ 'look' if heal_mode == 'look' else __heal_decided.decision.action }}"
-      unreachable: "{{ __heal_decided.unreachable_members }}"
+- name: Put the decision into the plan of the run
+  ansible.builtin.import_tasks: plan.yml

@@ -11,6 +11,7 @@
     contents:
       - /etc/etcd/bootstrap.env
       - /etc/kubernetes/kube-apiserver/authorization.yaml
+      - /etc/kubernetes/pool-approver/pools.json
       - /etc/firewalld/zones/trusted.xml
       - /sys/fs/selinux/enforce
     join_groups: false

@@ -42,6 +42,7 @@ masters_encryption: true
 masters_api_server_unit_template: kube-apiserver.service.j2
 masters_controller_manager_unit_template: kube-controller-manager.service.j2
 masters_scheduler_unit_template: kube-scheduler.service.j2
+masters_pool_approver_unit_template: pool-approver.service.j2
 
 # How long an API server still serves requests while it shuts down. Every load balancer has to notice it in this time, so it is longer than
 # load_balancer_check_interval.

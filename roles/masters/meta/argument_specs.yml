@@ -109,6 +109,10 @@ argument_specs:
           - Template of the unit of the controller manager.
         type: str
         default: kube-controller-manager.service.j2
+      masters_pool_approver_unit_template:
+        description: Template of the unit of the approver, which masters run if the cluster has pools.
+        type: str
+        default: pool-approver.service.j2
       masters_scheduler_unit_template:
         description:
           - Template of the unit of the scheduler.

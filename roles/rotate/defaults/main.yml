@@ -1,5 +1,5 @@
 ---
-# What to rotate: some of kubernetes, etcd and front_proxy (rotate_ca), or service_account and encryption (rotate_keys). Empty for all.
+# What to rotate: some of kubernetes, etcd, front_proxy and pools (rotate_ca), or service_account and encryption (rotate_keys). Empty for all.
 rotate_only: []
 
 # Last stage of this run: add, use or drop. Run the playbook again to continue.

@@ -14,7 +14,8 @@ argument_specs:
       rotate_only:
         description:
           - What to rotate, as a list or separated by commas. Set it for one run only, as an extra variable.
-          - For C(rotate_ca) C(kubernetes), C(etcd) and C(front_proxy). For C(rotate_keys) C(service_account) and C(encryption). By default all of them.
+          - For C(rotate_ca) C(kubernetes), C(etcd), C(front_proxy) and C(pools). For C(rotate_keys) C(service_account) and C(encryption).
+          - By default all of them.
         type: raw
         default: []
       rotate_until:

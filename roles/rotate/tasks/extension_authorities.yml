@@ -12,4 +12,4 @@
           name: extension-apiserver-authentication
           namespace: kube-system
     state: absent
-  when: "'kubernetes' in __rotate_chosen or 'front_proxy' in __rotate_chosen"
+  when: "'kubernetes' in __rotate_chosen or 'front_proxy' in __rotate_chosen or 'pools' in __rotate_chosen"

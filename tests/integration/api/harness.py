@@ -15,7 +15,7 @@ import ssl
 import subprocess
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -251,18 +251,20 @@ def wait_for(condition: Callable[[], bool], *, description: str, timeout: float 
 
 
 @contextlib.contextmanager
-def start_cluster(folder: Path) -> Iterator[Cluster]:
-    """Start etcd, the API server and the controllers. Stop them at the end."""
-    authority = Authority(folder / "pki")
+def start_cluster(
+    folder: Path, *, authority: Authority | None = None, api_flags: Sequence[str] = (), controller_flags: Sequence[str] = ()
+) -> Iterator[Cluster]:
+    """Start etcd, the API server and the controllers. Stop them at the end. The flags replace those of the harness."""
+    authority = authority or Authority(folder / "pki")
     client, peer, port = (_free_port() for _number in range(3))
     server = f"https://127.0.0.1:{port}"
     kubeconfig = _kubeconfig(authority, server, folder / "admin.kubeconfig")
     running = Cluster(folder, server, kubeconfig)
     with contextlib.ExitStack() as stack:
         stack.enter_context(_process(folder, _etcd(folder, client, peer)))
-        stack.enter_context(_process(folder, _api_server(authority, client, port)))
+        stack.enter_context(_process(folder, [*_api_server(authority, client, port), *api_flags]))
         wait_for(lambda: running.kubectl("get", "--raw", "/readyz", check=False) == "ok", description="kube-apiserver")
-        stack.enter_context(_process(folder, _controllers(kubeconfig)))
+        stack.enter_context(_process(folder, [*_controllers(kubeconfig), *controller_flags]))
         yield running
 
 

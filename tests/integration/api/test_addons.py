@@ -19,6 +19,8 @@ COREDNS = f"registry.k8s.io/coredns/coredns:v1.15.0@sha256:{'0' * 64}"
 TOPOLOGY: dict[str, Any] = {
     "domain": "cluster.local",
     "flannel_store": "kubernetes",
+    "has_cloud_provider": False,
+    "pools": {},
     "versions": {"coredns": "1.15.0"},
     "images": {"coredns": {"registry": COREDNS}},
     "services": {"api": "10.96.0.1", "dns": "10.96.0.10"},

@@ -188,4 +188,5 @@ def test_most_programs_of_the_tests_are_downloaded(architecture: str, monkeypatc
         ("pause", "3.10"),
         ("metrics_server", "0.9.0"),
         ("agnhost", "2.66.1"),
+        ("cloud_controller", "0.37.1"),
     }

@@ -143,3 +143,17 @@ def test_member_that_dies_again_stays_in_the_record(heal: Heal) -> None:
     assert code == 0, output
     assert "Nothing was changed. heal: An earlier run was interrupted" in output
     assert heal.is_recorded
+
+
+def test_members_are_asked_again_after_the_hook_has_made_a_spare(heal: Heal, tmp_path: Path) -> None:
+    heal.record.unlink()
+    groups = yaml.safe_load((heal.inventory / "hosts.yml").read_text(encoding="utf-8"))
+    spares = {"etcd_spares": groups.pop("etcd_spares")}
+    write = {"dest": str(heal.inventory / "spare.yml"), "content": yaml.safe_dump(spares)}
+    (tmp_path / "hook.yml").write_text(yaml.safe_dump([{"name": "Make it", "ansible.builtin.copy": write}]), encoding="utf-8")
+    groups["all"] = {"vars": {"cluster_hooks": {"new_spare": str(tmp_path / "hook.yml")}}}
+    (heal.inventory / "hosts.yml").write_text(yaml.safe_dump(groups), encoding="utf-8")
+    code, output = heal.run("at_once", ["e2"], [])
+    assert code == 0, output
+    assert output.index("makes a spare for e2") < output.index("Make it") < output.index("nothing: All voters")
+    assert "ok: [s1]" in output or "skipping: [s1]" in output

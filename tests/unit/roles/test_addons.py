@@ -30,6 +30,8 @@ def templar(*, masters: int = 3, **settings: Any) -> Templar:
         **load("addons/defaults/main.yml"),
         **load("addons/vars/main.yml"),
         "cluster_topology": {
+            "has_cloud_provider": False,
+            "pools": {},
             "masters": [f"m{number}" for number in range(masters)],
             "images": {name: image.references(_version.NEWEST.packages[name]) for name, image in _version.IMAGES.items()},
         },

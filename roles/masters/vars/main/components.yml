@@ -23,7 +23,9 @@ __masters_controller_manager_kubeconfig: >-
 __masters_scheduler_kubeconfig: >-
   {{ __masters_local | quorate.kubernetes.kubeconfig(user='system:kube-scheduler', directory='/etc/kubernetes/kube-scheduler') }}
 
-__masters_components:
+__masters_components: "{{ __masters_kubernetes_components + __masters_pool_components }}"
+
+__masters_kubernetes_components:
   - name: kube-apiserver
     unit_template: "{{ masters_api_server_unit_template }}"
     user: kube-apiserver
@@ -34,44 +36,7 @@ __masters_components:
       - path: "{{ masters_audit_directory }}"
         mode: "0700"
         owner: kube-apiserver
-    files:
-      - path: /etc/kubernetes/kube-apiserver/admission.yaml
-        content: "{{ __masters_admission_config | to_nice_yaml(indent=2) }}"
-        mode: "0600"
-        owner: kube-apiserver
-      - path: /etc/kubernetes/kube-apiserver/audit-policy.yaml
-        content: "{{ masters_audit_policy | quorate.kubernetes.as_mapping | to_nice_yaml(indent=2) }}"
-        mode: "0600"
-        owner: kube-apiserver
-      - path: /etc/kubernetes/kube-apiserver/authentication.yaml
-        content: "{{ __masters_authentication_config | quorate.kubernetes.merge_settings(masters_authentication_config) | to_nice_yaml(indent=2) }}"
-        # The API server would reload it, but it would ignore a wrong file until its next restart. So restart one API server at a time.
-        mode: "0600"
-        owner: kube-apiserver
-      - path: "{{ __masters_unreachable_path }}"
-        content: "{{ __masters_unreachable | to_nice_yaml(indent=2) }}"
-        mode: "0600"
-        owner: kube-apiserver
-        restart: false
-      - path: "{{ __masters_authorization_path }}"
-        content: "{{ __masters_authorization_file }}"
-        mode: "0600"
-        owner: kube-apiserver
-        # The API server reloads it.
-        restart: false
-      - path: /etc/kubernetes/kube-apiserver/encryption.yaml
-        # The copy through JSON has no repeated objects. Only some versions of Ansible would write those as YAML aliases.
-        secret: "{{ __masters_encryption_config | to_json | from_json | to_nice_yaml(indent=2) }}"
-        # The API server would reload it, but nothing would show when. A rotation has to know that all API servers have the new key.
-        mode: "0600"
-        owner: kube-apiserver
-      - path: /etc/kubernetes/kube-apiserver/service-account.key
-        secret: "{{ __masters_signing_key }}"
-        mode: "0600"
-        owner: kube-apiserver
-      - path: /etc/kubernetes/kube-apiserver/service-account.pub
-        content: "{{ __masters_public_keys }}"
-        owner: kube-apiserver
+    files: "{{ __masters_api_server_files + (__masters_pool_api_server_files if cluster_topology.pools else []) }}"
     watch:
       - /etc/kubernetes/pki/etcd-ca.crt
       # It reloads this one. But its client certificate for kubelets is read again only after five minutes.
@@ -88,15 +53,7 @@ __masters_components:
       - path: /etc/kubernetes/kube-controller-manager
         mode: "0700"
         owner: kube-controller-manager
-    files:
-      - path: /etc/kubernetes/kube-controller-manager/kubeconfig
-        content: "{{ __masters_controller_manager_kubeconfig | to_nice_yaml(indent=2) }}"
-        mode: "0600"
-        owner: kube-controller-manager
-      - path: /etc/kubernetes/kube-controller-manager/service-account.key
-        secret: "{{ __masters_signing_key }}"
-        mode: "0600"
-        owner: kube-controller-manager
+    files: "{{ __masters_controller_manager_files + (__masters_pool_controller_manager_files if cluster_topology.pools else []) }}"
     watch:
       - /etc/kubernetes/pki/ca.crt
     ready:
@@ -126,6 +83,55 @@ __masters_components:
       url: https://127.0.0.1:10259/healthz
       ca: /etc/kubernetes/pki/ca.crt
       timeout: "{{ masters_ready_timeout }}"
+
+__masters_api_server_files:
+  - path: /etc/kubernetes/kube-apiserver/admission.yaml
+    content: "{{ __masters_admission_config | to_nice_yaml(indent=2) }}"
+    mode: "0600"
+    owner: kube-apiserver
+  - path: /etc/kubernetes/kube-apiserver/audit-policy.yaml
+    content: "{{ masters_audit_policy | quorate.kubernetes.as_mapping | to_nice_yaml(indent=2) }}"
+    mode: "0600"
+    owner: kube-apiserver
+  - path: /etc/kubernetes/kube-apiserver/authentication.yaml
+    content: "{{ __masters_authentication_config | quorate.kubernetes.merge_settings(masters_authentication_config) | to_nice_yaml(indent=2) }}"
+    # The API server would reload it, but it would ignore a wrong file until its next restart. So restart one API server at a time.
+    mode: "0600"
+    owner: kube-apiserver
+  - path: "{{ __masters_unreachable_path }}"
+    content: "{{ __masters_unreachable | to_nice_yaml(indent=2) }}"
+    mode: "0600"
+    owner: kube-apiserver
+    restart: false
+  - path: "{{ __masters_authorization_path }}"
+    content: "{{ __masters_authorization_file }}"
+    mode: "0600"
+    owner: kube-apiserver
+    # The API server reloads it.
+    restart: false
+  - path: /etc/kubernetes/kube-apiserver/encryption.yaml
+    # The copy through JSON has no repeated objects. Only some versions of Ansible would write those as YAML aliases.
+    secret: "{{ __masters_encryption_config | to_json | from_json | to_nice_yaml(indent=2) }}"
+    # The API server would reload it, but nothing would show when. A rotation has to know that all API servers have the new key.
+    mode: "0600"
+    owner: kube-apiserver
+  - path: /etc/kubernetes/kube-apiserver/service-account.key
+    secret: "{{ __masters_signing_key }}"
+    mode: "0600"
+    owner: kube-apiserver
+  - path: /etc/kubernetes/kube-apiserver/service-account.pub
+    content: "{{ __masters_public_keys }}"
+    owner: kube-apiserver
+
+__masters_controller_manager_files:
+  - path: /etc/kubernetes/kube-controller-manager/kubeconfig
+    content: "{{ __masters_controller_manager_kubeconfig | to_nice_yaml(indent=2) }}"
+    mode: "0600"
+    owner: kube-controller-manager
+  - path: /etc/kubernetes/kube-controller-manager/service-account.key
+    secret: "{{ __masters_signing_key }}"
+    mode: "0600"
+    owner: kube-controller-manager
 
 __masters_controllers: "{{ __masters_components | rejectattr('name', 'equalto', 'kube-apiserver') }}"
 

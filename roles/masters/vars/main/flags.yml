@@ -68,6 +68,7 @@ __masters_controller_manager_flags:
   authorization-kubeconfig: /etc/kubernetes/kube-controller-manager/kubeconfig
   bind-address: 127.0.0.1
   client-ca-file: /etc/kubernetes/pki/ca.crt
+  cloud-provider: "{{ 'external' if cluster_topology.has_cloud_provider else '' }}"
   cluster-cidr: "{{ cluster_topology.networks.pods }}"
   cluster-name: "{{ cluster_topology.name }}"
   controllers: "{{ masters_controllers | quorate.kubernetes.as_list }}"

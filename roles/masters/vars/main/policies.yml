@@ -69,35 +69,36 @@ __masters_audit_policy:
   kind: Policy
   omitStages:
     - RequestReceived
-  rules:
-    - level: None
-      nonResourceURLs: ["/livez*", "/readyz*", "/healthz*", "/version"]
-    - level: None
-      users: ["system:kube-controller-manager", "system:kube-scheduler"]
-      verbs: [get, list, watch, update]
-      resources:
-        - group: coordination.k8s.io
-          resources: [leases]
-    - level: None
-      userGroups: ["system:nodes"]
-      verbs: [get, update, patch]
-      resources:
-        - group: coordination.k8s.io
-          resources: [leases]
-        - group: ""
-          resources: [nodes/status]
-    - level: None
-      userGroups: ["quorate:kube-proxies"]
-      verbs: [get, list, watch]
-      # Only what kube-proxy reads. Other requests show that its certificate was stolen.
-      resources:
-        - group: ""
-          resources: [nodes, services]
-        - group: discovery.k8s.io
-          resources: [endpointslices]
-        - group: networking.k8s.io
-          resources: [servicecidrs]
-    - level: Metadata
+  rules: "{{ (__masters_pool_audit_rules if cluster_topology.pools else []) + __masters_audit_rules }}"
+__masters_audit_rules:
+  - level: None
+    nonResourceURLs: ["/livez*", "/readyz*", "/healthz*", "/version"]
+  - level: None
+    users: ["system:kube-controller-manager", "system:kube-scheduler"]
+    verbs: [get, list, watch, update]
+    resources:
+      - group: coordination.k8s.io
+        resources: [leases]
+  - level: None
+    userGroups: ["system:nodes"]
+    verbs: [get, update, patch]
+    resources:
+      - group: coordination.k8s.io
+        resources: [leases]
+      - group: ""
+        resources: [nodes/status]
+  - level: None
+    userGroups: ["quorate:kube-proxies"]
+    verbs: [get, list, watch]
+    # Only what kube-proxy reads. Other requests show that its certificate was stolen.
+    resources:
+      - group: ""
+        resources: [nodes, services]
+      - group: discovery.k8s.io
+        resources: [endpointslices]
+      - group: networking.k8s.io
+        resources: [servicecidrs]
+  - level: Metadata
 
 __masters_encryption_config:
   apiVersion: apiserver.config.k8s.io/v1

@@ -132,6 +132,15 @@ __pki_certificates:
       # The user of the container. The host has no name for it.
       owner: "65532"
 
+  # Masters, if the cluster has pools.
+  pool_approver:
+    - name: pool-approver
+      path: /etc/kubernetes/pool-approver/client.crt
+      authority: kubernetes
+      common_name: quorate:pool-approver
+      usages: [client]
+      owner: pool-approver
+
   # Nodes too. flannel_store decides which of the two they get.
   flannel_kubernetes:
     - name: flannel

@@ -12,6 +12,7 @@ __workers_node_labels: "{{ __workers_location | dict2items | selectattr('value')
 __workers_location: "{{ {'topology.kubernetes.io/zone': __workers_self.zone, 'topology.kubernetes.io/region': __workers_self.region} }}"
 
 __workers_kubelet_flags:
+  cloud-provider: "{{ 'external' if cluster_topology.has_cloud_provider else '' }}"
   config: /etc/kubernetes/kubelet/config.yaml
   hostname-override: "{{ __workers_self.name }}"
   kubeconfig: /etc/kubernetes/kubelet/kubeconfig

@@ -18,6 +18,8 @@ TOPOLOGY = {
     "masters": ["m1"],
     "nodes": ["m1", "w1"],
     "hooks": {},
+    "has_cloud_provider": False,
+    "pools": {},
     "components": [],
     "versions": {},
 }

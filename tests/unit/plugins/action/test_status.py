@@ -22,6 +22,7 @@ TOPOLOGY: dict[str, Any] = {
     "in_use": ["m1"],
     "etcd": ["m1"],
     "etcd_replaced": {},
+    "pools": {},
     "masters": ["m1"],
     "workers": [],
     "nodes": ["m1"],

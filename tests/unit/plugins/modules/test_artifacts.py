@@ -13,10 +13,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible.module_utils.urls import open_url
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _download, _observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _apply, _download, _observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _users
-from ansible_collections.quorate.kubernetes.plugins.modules import artifacts
 from tests import web_server
 
 FIRST, SECOND = b"first" * 300_000, b"second" * 300_000
@@ -56,9 +56,11 @@ class Host:
     def apply(self) -> bool:
         return self.on_host().apply()
 
-    def on_host(self) -> artifacts.ArtifactsOnHost:
+    def on_host(self) -> _apply.ArtifactsOnHost:
         params = {"files": self.files, "symlinks": self.links, "bundle": str(self.bundle), "destination": str(self.destination)}
-        return artifacts.ArtifactsOnHost(params, _files.Digests(_observe.DIGESTS).load())
+        return _apply.ArtifactsOnHost(
+            params, _files.Digests(_observe.DIGESTS).load(), open_url=open_url, download_remedy="Check the mirror"
+        )
 
     def installed(self) -> dict[str, bytes]:
         return {path.name: path.read_bytes() for path in self.destination.glob("p/1/*")}

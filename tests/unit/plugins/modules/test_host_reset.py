@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
-from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _reset_apply, _reset_observe, _reset_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _host_reset, _reset_apply, _reset_observe, _reset_plan
 from ansible_collections.quorate.kubernetes.plugins.modules import host_reset
 
 
@@ -42,8 +42,8 @@ def calls(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[tuple[str, ..
     return recorded
 
 
-def reset_with(*, apply: bool) -> tuple[host_reset.HostReset, dict[str, Any]]:
-    reset = host_reset.HostReset(
+def reset_with(*, apply: bool) -> tuple[_host_reset.HostReset, dict[str, Any]]:
+    reset = _host_reset.HostReset(
         {"delete_data": False, "pods_only": False, "grace_period": 1.0, "runtime_directories": ["/var/lib/kubelet"]}
     )
     result: dict[str, Any] = {}
@@ -78,7 +78,7 @@ def test_check_mode(calls: list[tuple[str, ...]], tmp_path: Path) -> None:
 
 
 def test_pods_only_leaves_other_components_and_files(calls: list[tuple[str, ...]]) -> None:
-    reset = host_reset.HostReset(
+    reset = _host_reset.HostReset(
         {"delete_data": False, "pods_only": True, "grace_period": 1.0, "runtime_directories": ["/var/lib/kubelet"]}
     )
     result: dict[str, Any] = {}
@@ -87,7 +87,7 @@ def test_pods_only_leaves_other_components_and_files(calls: list[tuple[str, ...]
 
 
 def test_invalid_directory_fails_before_any_change(calls: list[tuple[str, ...]]) -> None:
-    reset = host_reset.HostReset({"delete_data": False, "pods_only": False, "grace_period": 1.0, "runtime_directories": ["/var/lib"]})
+    reset = _host_reset.HostReset({"delete_data": False, "pods_only": False, "grace_period": 1.0, "runtime_directories": ["/var/lib"]})
     with pytest.raises(_reset_plan.ResetError):
         host_reset.work(reset, apply=True, result={})
     assert calls == []

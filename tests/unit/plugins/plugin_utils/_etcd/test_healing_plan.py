@@ -85,7 +85,14 @@ def decide(state: State, *, memory: Memory | None = None, limits: Limits = AUTOM
     members = str(inventory.get("members", "e1 e2 e3")).split()
     replaced = dict(inventory.get("replaced", {}))  # type: ignore[call-overload]
     return _healing_plan.decide(
-        state, memory=memory or Memory(), limits=limits, now=NOW, members=members, spares=spares.split(), replaced=replaced
+        state,
+        memory=memory or Memory(),
+        limits=limits,
+        now=NOW,
+        members=members,
+        spares=spares.split(),
+        replaced=replaced,
+        has_hook=bool(inventory.get("has_hook")),
     )
 
 
@@ -300,3 +307,47 @@ def test_healing_that_was_interrupted_after_the_promotion(
         seen, memory=memory, limits=AUTOMATIC, now=NOW, members=["e1", "e3", "s1"], spares=[], replaced={"e2": "s1"}
     )
     assert decision.action == action
+
+
+FIVE = "e1 e2 e3 e4 e5"
+
+
+@pytest.mark.parametrize(
+    ("dead", "spares", "provided", "action", "need_machine"),
+    [
+        pytest.param("e4", "", "", "heal", ("e4",), id="no spare"),
+        pytest.param("e4", "s1", "", "heal", (), id="a spare is used first"),
+        pytest.param("e4 e5", "", "", "heal", ("e4", "e5"), id="two dead"),
+        pytest.param("e4 e5", "s1", "", "heal", ("e4",), id="one too few"),
+        pytest.param("e4 e5", "s1", "e4", "heal", ("e5",), id="killed between two"),
+        pytest.param("e4", "", "e4", "refuse", (), id="its machine is not in the inventory"),
+        pytest.param("e3 e4 e5", "", "", "refuse", (), id="no quorum"),
+    ],
+)
+def test_hook_makes_one_machine_for_each_dead_member(dead, spares, provided, action, need_machine):
+    state = cluster_state(FIVE, dead=dead)
+    memory = Memory(provided=tuple(map(state.key, provided.split())))
+    decision = decide(state, memory=memory, limits=Limits(), spares=spares, members=FIVE, has_hook=True)
+    assert (decision.action, decision.need_machine) == (action, need_machine)
+
+
+@pytest.mark.parametrize("memory", [dead_for(299), dead_for(301, attempts=(60,)), dead_for(301, attempts=(9000, 8000, 7000))])
+def test_no_machine_is_made_before_the_replacement_is_due(memory):
+    decision = decide(cluster_state(dead="e2"), memory=memory, spares="", has_hook=True)
+    assert (decision.action in ("wait", "refuse"), decision.need_machine) == (True, ())
+
+
+def test_key_of_a_machine_depends_only_on_the_cluster_and_the_member():
+    def key(cluster, member):
+        return _healing_plan.state({name: view(cluster=cluster, dead="e2") for name in ("e1", "e3")}).key(member)
+
+    assert key("c", "e2") == "c3ab49ea5f9f92a1"
+    assert len({key("c", "e2"), key("d", "e2"), key("c", "e3")}) == 3
+
+
+def test_machine_is_remembered_while_its_member_is_dead():
+    dead = cluster_state(dead="e2")
+    memory = Memory.of(Memory(provided=(dead.key("e2"),)).as_data())
+    assert _healing_plan.remember(memory, dead, now=NOW, gap=300).provided == (dead.key("e2"),)
+    assert _healing_plan.remember(memory, State(problem="no quorum"), now=NOW, gap=300) == memory
+    assert _healing_plan.remember(memory, cluster_state(), now=NOW, gap=300).provided == ()

@@ -147,4 +147,5 @@ DEFAULTS = {
     "cluster_api_names": [],
     "cluster_binaries_directory": "/opt/quorate",
     "cluster_allow_even_etcd": False,
+    "cluster_cloud_provider": "none",
 }

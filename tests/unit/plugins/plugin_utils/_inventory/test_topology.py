@@ -27,6 +27,7 @@ DEFAULTS: dict[str, Any] = {
     "cluster_api_names": [],
     "cluster_binaries_directory": "/opt/quorate",
     "cluster_allow_even_etcd": False,
+    "cluster_cloud_provider": "none",
 }
 HOST_DEFAULTS: dict[str, Any] = {
     "node_clock_skew": 5,

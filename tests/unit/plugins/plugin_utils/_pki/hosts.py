@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _host_files, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _host_files, _pool_secrets, _x509
 
 SETTINGS = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
 KINDS = {**{name: ["etcd", "master", "node"] for name in ("m1", "m2", "m3")}, "w1": ["worker", "node", "node_metrics"]}
@@ -19,7 +19,7 @@ KINDS = {**{name: ["etcd", "master", "node"] for name in ("m1", "m2", "m3")}, "w
 class Hosts:
     """Three masters and a worker. At the start they run with the files of the directory."""
 
-    def __init__(self, directory: Path) -> None:
+    def __init__(self, directory: Path, *, pools: bool = False) -> None:
         self.directory = directory
         self.topology: dict[str, Any] = {
             "run": "7",
@@ -30,8 +30,10 @@ class Hosts:
             "flannel_store": "kubernetes",
             "api": {"balanced": True},
         }
+        for name in self.topology["masters"] if pools else ():
+            self.topology["hosts"][name]["kinds"] = [*KINDS[name], "pool_approver"]
         self.observations: dict[str, Any] = {name: {"run": "7", "files": {}, "certificates": {}, "components": {}} for name in KINDS}
-        _authority_apply.AuthorityMaker(self.store(), SETTINGS).carry_out()
+        _authority_apply.AuthorityMaker(self.store(), SETTINGS, pools=pools).carry_out()
         self.apply()
 
     def store(self) -> _authority.AuthorityStore:
@@ -80,6 +82,8 @@ class Hosts:
         contents = {
             _host_files.SIGNING_KEY: store.service_account_key(),
             _host_files.CONTROLLER_SIGNING_KEY: store.service_account_key(),
+            _host_files.KUBELET_CA: _pool_secrets.kubelet_bundle(store),
+            _host_files.POOL_SIGNER: _pool_secrets.signer(store),
             _host_files.PUBLIC_KEYS: store.service_account_trusted(),
             _host_files.ENCRYPTION_CONFIG: str(store.encryption_keys()),
         }

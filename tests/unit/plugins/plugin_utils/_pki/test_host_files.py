@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import itertools
+import re
 from pathlib import Path
 from typing import Any
 
@@ -19,7 +21,7 @@ VARIABLES: dict[str, Any] = {
 COMPONENTS = {
     entry["name"]: entry
     for name, value in VARIABLES.items()
-    if name.endswith("_components") and isinstance(value, list)
+    if name.endswith(("_components", "_approver")) and isinstance(value, list)
     for entry in value
     if isinstance(entry, dict) and "unit_template" in entry
 }
@@ -40,8 +42,11 @@ def test_bundles_are_those_of_the_role() -> None:
 def test_readers_are_the_components_with_a_bundle_or_key_among_their_inputs() -> None:
     rotated = {path for table in (_host_files.BUNDLES, _host_files.KEYS) for paths in table.values() for path in paths}
     of_roles = {("flanneld", frozenset(paths)) for paths in VARIABLES["__flannel_store_watch"].values()}
-    for name, component in COMPONENTS.items():
+    for (name, component), has_pools in itertools.product(COMPONENTS.items(), (False, True)):
         watch, files = (value if isinstance(value, list) else [] for value in (component.get("watch"), component.get("files")))
+        # The files of these components are an expression of several lists.
+        lists = re.findall(r"__masters_\w+_files", str(component.get("files")))
+        files = [*files, *(file for one in lists if has_pools or "_pool_" not in one for file in VARIABLES[one])]
         inputs = {*watch, *(file["path"] for file in files if file.get("restart", True) and file["path"] in rotated)}
         if inputs & rotated:
             of_roles.add((name, frozenset(inputs)))

@@ -31,7 +31,7 @@ class Directory:
 
     def __init__(self, path: Path) -> None:
         self.path = path
-        _authority_apply.AuthorityMaker(self.store(), SETTINGS).carry_out()
+        _authority_apply.AuthorityMaker(self.store(), SETTINGS, pools=True).carry_out()
 
     def store(self) -> _authority.AuthorityStore:
         return _authority.AuthorityStore(str(self.path))
@@ -138,7 +138,7 @@ def test_interrupted_stage_is_resumed(name: str, stage: str, finished: int, dire
     assert _authority_apply.AuthorityMaker(directory.store(), SETTINGS).check() == []
     directory.rotation().carry_out([name], stage)
     assert directory.rotation().next_stage(name) == {ADD: USE, USE: DROP, DROP: ADD}[stage]
-    if stage == USE and name in _model.AUTHORITIES:
+    if stage == USE and name in _model.ALL_AUTHORITIES:
         former = directory.store().read_key(f"{name}/{_authority.FORMER_KEY}")
         assert former
         assert former.public_key() == directory.store().certificates(f"{name}/{_authority.FORMER}")[0].public_key()

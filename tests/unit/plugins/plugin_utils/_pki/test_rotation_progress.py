@@ -17,7 +17,7 @@ BUNDLE = "/etc/kubernetes/pki/ca.crt"
 
 @pytest.fixture
 def hosts(tmp_path: Path) -> Hosts:
-    return Hosts(tmp_path / "pki")
+    return Hosts(tmp_path / "pki", pools=True)
 
 
 def behind(hosts: Hosts, *names: str, certificates: bool = True) -> dict[str, list[str]]:

@@ -19,6 +19,8 @@ TOPOLOGY = {
     "etcd_spares": ["s1"],
     "etcd_replaced": {},
     "hooks": {"before_run": "/hook.yml"},
+    "has_cloud_provider": False,
+    "pools": {},
     "components": ["etcd", "kubelet", "node-exporter"],
     "versions": {"kubernetes": "1.37.1"},
 }

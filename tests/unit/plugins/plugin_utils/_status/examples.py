@@ -45,6 +45,7 @@ def topology(workers: int = 3, *, external: bool = False, **changes: Any) -> dic
         "in_use": [*hosts],
         "etcd": [*members],
         "etcd_replaced": {},
+        "pools": {},
         "masters": [*MASTERS],
         "workers": names,
         "nodes": [*MASTERS, *names],

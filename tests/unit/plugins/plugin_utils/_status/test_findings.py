@@ -322,6 +322,16 @@ def subnets(**silent: str) -> dict[str, Any]:
             id="only pods get no answer",
         ),
         pytest.param(
+            {"nodes": {"w1": {"waits_for_cloud": True}}},
+            ["w nodes: the cloud controller manager has not initialized w1, so no pods start there"],
+            id="no cloud controller manager",
+        ),
+        pytest.param(
+            {"wanted": {"pools": {"web": {"maximum": 1}}}, "nodes": {"w1": {"pool": "web", "problem": "no space"}}},
+            ["w nodes: the agent of w1 reports: no space", "w nodes: the pool web has its maximum of 1 nodes, so no machine can join"],
+            id="pools",
+        ),
+        pytest.param(
             {
                 "hosts": {"w1": {"drift": (("flanneld", "its Node was deleted"), ("kubelet", "its Node was deleted"))}},
                 "api": {"nodes": {name: Node() for name in (*MASTERS, "w2", "w3")}},

@@ -1,0 +1,3 @@
+---
+# So that the tests do not have to wait long.
+heal_after: 5

@@ -1,0 +1,5 @@
+---
+# The tests upgrade it.
+cluster_version: 1.36.4
+addons_metrics_server: true
+addons_metrics_server_replicas: 1

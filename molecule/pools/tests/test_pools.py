@@ -1,0 +1,314 @@
+"""Pools of workers. Each test continues from the state that the previous one left."""
+
+from __future__ import annotations
+
+import base64
+import json
+import os
+import re
+import subprocess
+import time
+from pathlib import Path
+
+import pytest
+import testinfra
+import yaml
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
+from lab import paths, platform
+from lab.cloud import Cloud
+from lab.podman import Lab
+from tests.cluster.api import KubeconfigApi
+from tests.cluster.hosts import run_command
+from tests.cluster.inventory import link_inventory
+from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
+from tests.cluster.secrets import secrets_in_text
+from tests.cluster.ssh import SSH_OPTIONS
+from tests.cluster.stolen_token import MERGE, Machine, StolenTokenTests, Target
+from tests.cluster.wait import wait_until, wait_until_empty
+from tests.cluster.workload import NAMESPACE, Workload
+
+NETWORK = "192.168.77"
+KUBELET = "/etc/kubernetes/kubelet/config.yaml"
+
+
+class Site:
+    """The inventory with pools, and their machines."""
+
+    def __init__(self, folder, *, cloud, lab):
+        self.folder, self.cloud, self.lab = folder, cloud, lab
+        self.api = KubeconfigApi(folder / "admin.kubeconfig")
+        self.web = {"network": f"{NETWORK}.0/24", "maximum": 4, "labels": {"tier": "front"}, "architectures": [platform.architecture()]}
+        full = {**self.web, "maximum": 0}
+        self.variables = {"artifacts_mirror": cloud.mirror, "cluster_pools": {"web": self.web, "full": full}}
+
+    def run(self, playbook, *arguments):
+        (self.folder / "group_vars/all/pools.yml").write_text(yaml.safe_dump(json.loads(json.dumps(self.variables))))
+        return run_playbook(playbook, *arguments, inventory=self.folder)
+
+    def user_data(self, pool="web", kind="cloud-init"):
+        return (self.folder / f"user_data/{pool}.{kind}.txt").read_text()
+
+    def join_file(self, pool="web"):
+        return json.loads(yaml.safe_load(self.user_data(pool))["write_files"][0]["content"])
+
+    def boot(self, name, **options):
+        self.cloud.ensure(name, user_data=self.user_data(**options))
+
+    def addresses(self):
+        return {one["name"]: one["address"] for one in self.cloud.machines()}
+
+    def host(self, name):
+        return testinfra.get_host(
+            f"ssh://root@{self.addresses()[name]}", ssh_identity_file=str(paths.cache().key), ssh_extra_args=SSH_OPTIONS, controlpersist=0
+        )
+
+    def journal(self, name):
+        return run_command(self.host(name), "journalctl --unit=pool-agent --output=cat")
+
+    def nodes(self):
+        return {node["metadata"]["name"]: node for node in self.api.get("/api/v1/nodes", query={"labelSelector": _model.POOL})["items"]}
+
+    def wait_for(self, name):
+        """Wait until a node is ready, and its agent has reported its revision."""
+
+        def is_ready():
+            node = self.nodes()[name]
+            return (
+                _model.annotation(node, _model.REVISION)
+                and {"type": "Ready", "status": "True"}.items() <= node["status"]["conditions"][-1].items()
+            )
+
+        try:
+            wait_until(f"the node {name}", is_ready, within=180)
+        except AssertionError:
+            pytest.fail(f"{name} has not joined:\n{self.journal(name)}")
+
+
+@pytest.fixture(scope="module")
+def site(inventory, tmp_path_factory):
+    lab = Lab(cache=paths.cache(), architecture=platform.architecture())
+    folder = link_inventory(inventory, tmp_path_factory.mktemp("pools") / "inventory", exclude=["group_vars"])
+    (folder / "group_vars").mkdir()
+    link_inventory(inventory / "group_vars/all", folder / "group_vars/all")
+    with Cloud(lab, inventory=inventory).served() as cloud:
+        yield Site(folder, cloud=cloud, lab=lab)
+
+
+@pytest.fixture(scope="module")
+def workload_on(site, kubectl, find_program):
+    def on(*names):
+        archives = dict.fromkeys(names, find_program("agnhost", "agnhost.tar"))
+        return Workload(
+            api=site.api, kubectl=kubectl, hosts={name: site.host(name) for name in names}, addresses=site.addresses(), archives=archives
+        )
+
+    return on
+
+
+def assert_pods_talk(workload):
+    wait_until_empty("connections between all pods", workload.connection_problems, within=120)
+
+
+def test_running_cluster_gets_pools(site, hosts):
+    assert "Run the playbook site first" in site.run("user_data").flat_output
+    assert "--enable-bootstrap-token-auth" in assert_ok(site.run("site", "--check", "--diff")).output
+    assert not (site.folder / "pki/pools").exists()
+    assert_ok(site.run("site"))
+    assert_unchanged(assert_ok(site.run("site")))
+    assert_ok(site.run("user_data"))
+    assert_unchanged(assert_ok(site.run("user_data")))
+    assert max(len(site.user_data(kind=kind)) for kind in ("cloud-init", "script")) < 16000
+    keys = {name: (site.folder / f"pki/{name}/ca.key").read_text() for name in ("kubernetes", "pools")}
+    assert secrets_in_text(run_command(hosts["m1"], "find /etc/kubernetes -type f -exec cat {} +"), keys) & keys.keys() == {"pools"}
+
+
+def test_machines_join_without_a_run(site, workload_on, kubectl, report):
+    site.boot("web-1")
+    site.wait_for("web-1")
+    site.boot("web-2", kind="script")
+    site.wait_for("web-2")
+    workload = workload_on("m1", "web-1", "web-2")
+    workload.deploy()
+    assert_pods_talk(workload)
+    pod = next(pod.name for pod in workload.pods() if pod.node == "web-1")
+    assert kubectl("exec", f"--namespace={NAMESPACE}", pod, "--", "/agnhost", "--version")
+    wait_until("the metrics of the node", lambda: site.api.get("/apis/metrics.k8s.io/v1beta1/nodes/web-1"), within=120)
+    memory = run_command(site.host("web-1"), "grep VmRSS /proc/$(systemctl show --value --property=MainPID pool-agent)/status")
+    report(f"The idle agent: {int(memory.split()[1]) / 1024:.1f} MiB")
+    assert run_command(site.host("web-1"), "cloud-id").strip() == "nocloud"
+
+
+def test_machine_has_the_files_of_any_worker(site):
+    files = f"cat {KUBELET} /etc/kubernetes/kube-proxy/config.yaml /etc/containerd/config.toml /etc/kubernetes/load-balancer/haproxy.cfg"
+    units = " ".join(f"/etc/systemd/system/{name}.service" for name in ("kubelet", "kube-proxy", "flanneld", "containerd"))
+    of_pool = (
+        run_command(site.host("web-1"), f"{files} {units}")
+        .replace("'", "")
+        .replace("web-1", "m1")
+        .replace(site.addresses()["web-1"], f"{NETWORK}.11")
+    )
+    assert of_pool == run_command(site.host("m1"), f"{files} {units}").replace("'", "")
+
+
+@pytest.fixture(scope="module")
+def target(site):
+    tokens = {pool: site.join_file(pool)["token"] for pool in ("web", "full")}
+    return Target(site.api, site.join_file()["ca"], tokens, NETWORK, ("m1", f"{NETWORK}.11"))
+
+
+class TestStolenToken(StolenTokenTests):
+    """With the cluster that site has built."""
+
+
+def test_machine_that_cannot_join_says_why_and_tries_again(site):
+    site.boot("full-1", pool="full")
+    wait_until("the reason", lambda: "the pool full has its maximum of 0 nodes" in site.journal("full-1"), within=90)
+    site.variables["cluster_pools"]["full"] |= {"maximum": 1, "taints": ["only=tests:NoSchedule"]}
+    assert_ok(site.run("site"))
+    site.wait_for("full-1")
+    assert {"key": "only", "value": "tests", "effect": "NoSchedule"} in site.nodes()["full-1"]["spec"]["taints"]
+
+
+def test_status_and_inventory_know_the_nodes(site, tmp_path):
+    output = site.run("status").flat_output
+    assert "the pool full has its maximum of 1 nodes" in output
+    assert "not in the inventory" not in output
+    source = tmp_path / "machines.pools.yml"
+    source.write_text(yaml.safe_dump({"plugin": "quorate.kubernetes.pools", "kubeconfig": str(site.folder / "admin.kubeconfig")}))
+    listed = json.loads(subprocess.run(["ansible-inventory", "-i", source, "--list"], capture_output=True, text=True, check=True).stdout)
+    assert (listed["pool_web"]["hosts"], listed["pool_full"]["hosts"]) == (["web-1", "web-2"], ["full-1"])
+    assert site.addresses()["web-2"] in str(listed["_meta"]["hostvars"]["web-2"]["ansible_host"])
+
+
+def test_pool_with_nodes_is_not_dropped_and_remove_resets_a_machine(site):
+    del site.variables["cluster_pools"]["full"]
+    refused = site.run("site")
+    assert refused.code
+    assert "these nodes would be cut off: full-1" in refused.flat_output
+    site.variables["cluster_pools"]["full"] = {**site.web, "maximum": 1}
+    assert "Uncordon the nodes" not in assert_ok(site.run("remove", "--extra-vars=remove_hosts=full-1")).output
+    assert "full-1" not in site.nodes()
+    wait_until("the end of the agent", lambda: not site.host("full-1").service("pool-agent").is_running, within=30)
+    assert not site.host("full-1").service("kubelet").is_running
+    assert not site.host("full-1").file("/etc/kubernetes/pool/join.json").exists
+    site.lab.delete("full-1")
+    del site.variables["cluster_pools"]["full"]
+
+
+def test_wrong_setting_stops_at_the_first_node(site):
+    site.web["settings"] = {"workers_kubelet_flags": {"no-such-flag": "true"}}
+    failed = site.run("site")
+    assert failed.code
+    assert "node web-1: kubelet did not become ready" in failed.flat_output, failed.last_lines
+    assert "no-such-flag" not in site.host("web-2").file("/etc/systemd/system/kubelet.service").content_string
+    assert site.host("web-1").service("kubelet").is_running
+    assert "the agent of web-1 reports: kubelet did not become ready" in site.run("status").flat_output
+    site.web |= {"settings": {"node_sysctls": {"net.ipv4.tcp_keepalive_time": 777}}, "labels": {"tier": "back"}}
+    assert_ok(site.run("site"))
+    for name, node in site.nodes().items():
+        assert run_command(site.host(name), "sysctl -n net.ipv4.tcp_keepalive_time").strip() == "777"
+        assert (_model.label(node, "tier"), _model.annotation(node, _model.PROBLEM)) == ("back", "")
+
+
+def test_upgrade_drains_one_node_after_the_other(site, workload_on):
+    site.variables["cluster_version"] = "1.37.1"
+    output = assert_ok(site.run("upgrade")).output
+    steps = ["Drain web-1", "Release the revision to web-1", "Drain web-2", "Release the revision to web-2"]
+    assert sorted(steps, key=output.index) == steps
+    assert {(node["status"]["nodeInfo"]["kubeletVersion"], node["spec"].get("unschedulable")) for node in site.nodes().values()} == {
+        ("v1.37.1", None)
+    }
+    assert_pods_talk(workload_on("m1", "web-1", "web-2"))
+
+
+def test_deleted_node_joins_again_with_the_user_data_of_the_former_version(site, workload_on):
+    former = site.nodes()["web-2"]["metadata"]["uid"]
+    assert site.api.request("/api/v1/nodes/web-2", method="DELETE").status == 200
+    site.wait_for("web-2")
+    assert site.nodes()["web-2"]["metadata"]["uid"] != former
+    assert_pods_talk(workload_on("m1", "web-1", "web-2"))
+
+
+def test_release_that_a_restore_brings_back_is_ignored(site):
+    revision = _model.annotation(site.nodes()["web-1"], _model.REVISION)
+    path = f"/api/v1/namespaces/kube-system/secrets/{_model.secret_name('web')}"
+    definition = json.loads(base64.b64decode(site.api.get(path)["data"]["definition.json"]))
+    earlier = base64.b64encode(json.dumps({**definition, "revision": "earlier"}).encode()).decode()
+    assert site.api.request(path, method="PATCH", body={"data": {"definition.json": earlier}}, headers=MERGE).status == 200
+    # The agent corrects this annotation after it has decided on the release.
+    metadata = {"labels": {_model.RELEASE: "earlier", _model.RELEASED_AT: "1"}, "annotations": {_model.REVISION: None}}
+    assert site.api.request("/api/v1/nodes/web-1", method="PATCH", body={"metadata": metadata}, headers=MERGE).status == 200
+    assert wait_until("the report", lambda: _model.annotation(site.nodes()["web-1"], _model.REVISION), within=60) == revision
+
+
+def test_node_renews_its_certificates(site):
+    """With a longer lifetime, less than half of it is left."""
+    site.variables["pools_certificate_days"] = 30
+    assert_ok(site.run("site"))
+    for name in ("kubelet/client", "kubelet/serving", "flanneld/client", "kube-proxy/pki/client"):
+        run_command(site.host("web-1"), f"openssl x509 -noout -checkend {29 * 86400} -in /etc/kubernetes/{name}.crt")
+
+
+def test_compromised_node_is_expelled_and_its_token_replaced(site):
+    stolen = site.join_file()["token"]
+    site.variables["pools_forget_after"] = 30
+    site.web["token_version"] = 2
+    assert "token_version" in assert_ok(site.run("remove", "-eremove_hosts=web-2", "-eremove_compromised=true")).flat_output
+    # API servers answer the users of an expelled host with this status.
+    wait_until("the refusal", lambda: re.search(r"GET \S+/nodes/web-2 failed: .*HTTP 500", site.journal("web-2")), within=120)
+    assert sorted(site.nodes()) == ["web-1"]
+    site.lab.delete("web-2")
+    assert_ok(site.run("user_data"))
+    join = site.join_file()
+    thief = Machine(Target(site.api, join["ca"], {"web": stolen}, NETWORK, ("m1", "")), "web-2")
+    assert thief.request("/api/v1/namespaces/kube-system/secrets/quorate-pool-web").status == 401
+    thief.token = join["token"]
+    assert "expelled" in thief.ask()
+    site.web["token_version"] = 1
+    assert "A replaced token would be valid again" in site.run("site").flat_output
+    site.web["token_version"] = 2
+    logs = Path(os.environ["QUORATE_RECORDS_PATH"], "output.log").read_text(errors="replace") + site.journal("web-1")
+    assert secrets_in_text(logs, {token[:6]: token.partition(".")[2] for token in (stolen, join["token"])}) == set()
+
+
+def test_rotation_of_both_cas_keeps_the_nodes(site, workload_on, kubectl):
+    only = "--extra-vars=rotate_only=kubernetes,pools"
+    former = (site.folder / "pki/pools/ca.crt").read_text()
+    assert_ok(site.run("rotate_ca", only, "--extra-vars=rotate_until=use", "--limit=all"))
+    assert_ok(site.run("user_data"))
+    assert_ok(site.run("rotate_ca", only, "--extra-vars=rotate_ignore_outdated_clients=true"))
+    assert former not in site.host("m1").file("/etc/kubernetes/kube-apiserver/kubelet-ca.crt").content_string
+    site.boot("web-3")
+    site.wait_for("web-3")
+    workload = workload_on("m1", "web-1")
+    pod = next(pod.name for pod in workload.pods() if pod.node == "web-1")
+    assert kubectl(
+        f"--kubeconfig={site.folder / 'admin.kubeconfig'}", "exec", f"--namespace={NAMESPACE}", pod, "--", "/agnhost", "--version"
+    )
+
+
+def test_worker_of_the_inventory_joins_beside_pools(site, report):
+    """Both times begin when the cloud is asked for the machine."""
+    began = time.monotonic()
+    site.boot("web-4")
+    site.wait_for("web-4")
+    of_pool, began = time.monotonic() - began, time.monotonic()
+    address = site.cloud.ensure("w1")["address"]
+    (site.folder / "w1.yml").write_text(yaml.safe_dump({"workers": {"hosts": {"w1": {"ansible_host": address}}}}))
+    assert_ok(site.run("site", "--limit=w1"))
+    of_run = time.monotonic() - began
+    report(f"Boot to Ready: {of_pool:.1f} s in a pool, {of_run:.1f} s with site --limit, ratio {of_pool / of_run:.2f}")
+    assert "w1" not in site.nodes()
+
+
+def test_vanished_machines_are_forgotten_and_the_last_pool_ends(site):
+    for name in ("web-1", "web-3", "web-4"):
+        site.lab.delete(name)
+    wait_until_empty("the deletion of the Nodes", lambda: sorted(site.nodes()), within=180)
+    site.variables["cluster_pools"] = {}
+    assert_ok(site.run("site"))
+    assert_unchanged(assert_ok(site.run("site")))
+    assert not site.host("m1").service("pool-approver").is_running
+    assert not site.host("m1").file("/etc/kubernetes/kube-controller-manager/pool-ca.key").exists
+    assert [one["metadata"]["name"] for one in site.api.get("/api/v1/namespaces/kube-system/secrets")["items"]] == []

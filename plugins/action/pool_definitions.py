@@ -1,0 +1,73 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action plugin of the module pool_definitions. It renders the objects of pools, and has the module manifests apply them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
+    _arguments,
+    _component_definitions,
+    _expressions,
+    _pool_definitions,
+    _pool_settings,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _objects, _program
+
+ARGUMENT_SPEC: dict[str, Any] = {
+    "certificate_days": {"type": "int", "default": 7},
+    "flannel_prefix": {"type": "str", "default": "flannel.alpha.coreos.com/"},
+    "forget_after": {"type": "int", "default": 3600},
+    "former": {"type": "list", "elements": "str", "default": []},
+    "pki_directory": {"type": "path", "required": True},
+    "pki_passphrase": {"type": "str", "default": "", "no_log": True},
+    "server": {"type": "str", "default": "https://127.0.0.1:6443"},
+}
+MANIFESTS = "quorate.kubernetes.manifests"
+ERRORS = (ArtifactError, _authority.AuthorityError, _component_definitions.DefinitionError, _expressions.ExpressionError)
+
+
+class ActionModule(ActionBase):
+    """Publish the pools, or delete former ones. The objects have secrets, so no result has them."""
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        task_vars = task_vars or {}
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        arguments = _arguments.validated(self, ARGUMENT_SPEC)
+        given = {name: arguments[name] for name in ("server", "pki_directory", "pki_passphrase")}
+        revisions: dict[str, str] = {}
+        if arguments["former"]:
+            objects = [one for pool in arguments["former"] for one in _objects.of_pool(pool, token="", definition={}, agent=b"")]
+            given.update(objects=objects, state="absent")
+        else:
+            try:
+                objects, revisions = self._objects(arguments, task_vars)
+            except ERRORS as error:
+                return {**result, "failed": True, "msg": f"The pools were not changed: {error}"}
+            given.update(objects=objects, record="pools")
+        applied = _ansible.other_action(self, MANIFESTS, module=MANIFESTS, arguments=given).run(task_vars=task_vars)
+        return {**result, **applied, "revisions": revisions}
+
+    def _objects(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> tuple[list[dict[str, Any]], dict[str, str]]:
+        topology, agent = plain(task_vars["cluster_topology"]), _program.archive("agent")
+        store = _authority.AuthorityStore(arguments["pki_directory"], arguments["pki_passphrase"])
+        objects = [_objects.of_approver(topology, forget_after=arguments["forget_after"], flannel_prefix=arguments["flannel_prefix"])]
+        revisions = {}
+        for pool, settings in _pool_settings.of_pools(self._templar, task_vars).items():
+            renderer = _pool_definitions.Definition(self, task_vars, store=store, pool=pool)
+            definition = renderer.render(settings, certificate_days=arguments["certificate_days"])
+            # A preview has not made the key.
+            is_new = self._task.check_mode and store.read(_authority.TOKEN_KEY) is None
+            token = "" if is_new else _pool_secrets.token(store, pool, topology["pools"][pool]["token_version"])
+            objects += _objects.of_pool(pool, token=token, definition=definition, agent=agent)
+            revisions[pool] = _objects.revision(definition, agent)
+        return objects, revisions

@@ -1,0 +1,30 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action plugin of the module pool_nodes. It sends a client certificate with the module, and reports what the module waits for."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+
+
+def _together(before: _api.Result, now: _api.Result) -> _api.Result:
+    return {**now, **{key: before[key] for key in ("changed", "diff") if key in before}}
+
+
+class ActionModule(_api.ApiAction):
+    """Run the module until the nodes have followed."""
+
+    GROUP = _api.NODE_OPERATORS
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        task_vars = task_vars or {}
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        try:
+            arguments = {**self.public_arguments(), "identity": self.identity(task_vars)}
+        except _authority.AuthorityError as error:
+            return {**result, "failed": True, "msg": str(error), "executions": 0}
+        return {**result, **self.poll(arguments, task_vars=task_vars, timeout=float(arguments.get("wait_timeout", 600)), merge=_together)}

@@ -1,0 +1,84 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action plugin of the module user_data. It writes files on the control node. No host is contacted."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping
+from typing import Any
+
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _templates
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _user_data
+
+ARGUMENT_SPEC: dict[str, Any] = {
+    "directory": {"type": "path", "required": True},
+    "pki_directory": {"type": "path", "required": True},
+    "pki_passphrase": {"type": "str", "default": "", "no_log": True},
+    "unit_template": {"type": "str", "default": "pool-agent.service.j2"},
+}
+
+NO_POOLS = "The inventory has no pools. Describe them in cluster_pools, and run site. See docs/howto/pools.md."
+NO_ENDPOINT = (
+    "The user data has the addresses of the masters, and works as long as one of them stays. Set cluster_api_endpoint to outlive them."
+)
+
+
+class ActionModule(ActionBase):
+    """Write the user data of each pool."""
+
+    BYPASS_HOST_LOOP = True
+    _requires_connection = False
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        task_vars = task_vars or {}
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        arguments, topology = _arguments.validated(self, ARGUMENT_SPEC), plain(task_vars["cluster_topology"])
+        if not topology["pools"]:
+            return {**result, "failed": True, "msg": NO_POOLS}
+        try:
+            wanted = self._files(arguments, topology, unit=_templates.Templates(self, task_vars).text(arguments["unit_template"]))
+            if large := [path for path, content in wanted.items() if len(content) > _user_data.LARGEST]:
+                what = f"{large[0]} would have {len(wanted[large[0]])} bytes, but some clouds take only {_user_data.LARGEST}"
+                return {**result, "failed": True, "msg": f"Nothing was written: {what}. Shorten the template of the unit."}
+            differing = [path for path, content in wanted.items() if _local.read(path) != content]
+            for path in () if self._task.check_mode else differing:
+                _local.make_private_directory(arguments["directory"])
+                _local.write_private(path, wanted[path])
+        except (_authority.AuthorityError, _local.LocalError) as error:
+            return {**result, "failed": True, "msg": str(error)}
+        warnings = [] if topology["api"]["has_own_endpoint"] or self._task.check_mode else [NO_ENDPOINT]
+        diff = _diff.of_plan([f"write {path}" for path in differing])
+        return {
+            **result,
+            "changed": bool(differing),
+            "diff": diff,
+            "paths": list(wanted),
+            "outdated": differing,
+            **({"warnings": warnings} if warnings else {}),
+        }
+
+    @staticmethod
+    def _files(arguments: Mapping[str, Any], topology: Mapping[str, Any], *, unit: str) -> dict[str, bytes]:
+        store = _authority.AuthorityStore(arguments["pki_directory"], arguments["pki_passphrase"])
+        loader = (_templates.ROLES / "pools/files/load_agent.py").read_text(encoding="utf-8")
+        # Sorted, because the order changes within a rotation.
+        end = "-----END CERTIFICATE-----\n"
+        trusted = "".join(sorted(one + end for one in store.trusted("kubernetes").split(end)[:-1]))
+        found = {}
+        for name, pool in topology["pools"].items():
+            token = _pool_secrets.token(store, name, pool["token_version"])
+            content = _user_data.files(
+                {"pool": name, "servers": _user_data.servers(topology), "token": token, "ca": trusted}, loader=loader, unit=unit
+            )
+            # Ansible would read files with other endings as inventories, or run them.
+            for kind, text in (("cloud-init", _user_data.cloud_config(content)), ("script", _user_data.script(content))):
+                found[os.path.join(arguments["directory"], f"{name}.{kind}.txt")] = text.encode()
+        return found

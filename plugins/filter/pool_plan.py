@@ -1,0 +1,67 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: pool_plan
+short_description: Decide which nodes of pools a run changes
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - Compares the nodes with their pools. In each pool, one node goes first, and the others follow in batches.
+extends_documentation_fragment:
+  - quorate.kubernetes._internal
+positional: _input
+options:
+  _input:
+    description: The nodes, as M(quorate.kubernetes.nodes_info) returns them.
+    type: list
+    elements: dict
+    required: true
+  pools:
+    description: The pools, as in C(cluster_topology).
+    type: dict
+    required: true
+  revisions:
+    description: The revision of each pool.
+    type: dict
+    default: {}
+  batch:
+    description: Number or percentage of the nodes of a pool that are changed at the same time.
+    type: str
+    default: "1"
+"""
+
+EXAMPLES = r"""
+plan: "{{ cluster_nodes.nodes | quorate.kubernetes.pool_plan(pools=cluster_topology.pools, revisions=published.revisions) }}"
+"""
+
+RETURN = r"""
+_value:
+  description:
+    - C(batches) has lists of the ready nodes that get the revision, and C(not_ready) the others that lack it.
+    - C(properties) has the nodes whose labels or taints differ, as M(quorate.kubernetes.node) takes them.
+    - C(without_pool) has the nodes of pools that are not among O(pools).
+  type: dict
+"""
+
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any, Optional
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _update_plan
+
+
+def pool_plan(
+    _input: Sequence[Mapping[str, Any]], *, pools: Mapping[str, Any], revisions: Optional[Mapping[str, str]] = None, batch: str = "1"
+) -> dict[str, Any]:
+    return _update_plan.plan(plain(_input), pools=plain(pools), revisions=revisions or {}, batch=batch)
+
+
+class FilterModule:
+    """The filter pool_plan."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        return {"pool_plan": pool_plan}

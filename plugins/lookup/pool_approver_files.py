@@ -1,0 +1,48 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: pool_approver_files
+short_description: List the files of the program pool-approver
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - The program is a part of the Python code of the collection. The role C(masters) installs it.
+extends_documentation_fragment:
+  - quorate.kubernetes._internal
+options:
+  _terms:
+    description:
+      - The folder of the program on the host.
+    type: list
+    elements: str
+    required: true
+"""
+
+EXAMPLES = r"""
+files: "{{ query('quorate.kubernetes.pool_approver_files', '/opt/quorate/pool-approver') }}"
+"""
+
+RETURN = r"""
+_raw:
+  description: Each file with C(path) and C(content), as M(quorate.kubernetes.components) takes it.
+  type: list
+  elements: dict
+"""
+
+from typing import Any, Optional
+
+from ansible.plugins.lookup import LookupBase
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _program
+
+
+class LookupModule(LookupBase):
+    """Lists the files of the approver."""
+
+    def run(self, terms: list[str], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[Any]:
+        self.set_options(var_options=variables, direct=kwargs)
+        return [{"path": f"{folder}/{path}", "content": text} for folder in terms for path, text in _program.files("approver").items()]

@@ -1,0 +1,236 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the program pool-agent. It makes a machine a node of its pool, renews its certificates, and applies released revisions.
+
+Each step follows from the Node and from the files of the machine. So the agent may be killed at any time.
+"""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import dataclasses
+import json
+import os
+import random
+import sys
+import time
+from typing import Any, NoReturn, Optional
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _reset_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _credentials, _machine, _model, _request
+
+# The user data writes the first file, and its loader the next two.
+JOIN = f"{_credentials.FOLDER}/join.json"
+PROGRAM = f"{_credentials.FOLDER}/agent.zip"
+CA = "/etc/kubernetes/pki/ca.crt"
+STATE = f"{_credentials.FOLDER}/state.json"
+
+INCOMPLETE = "incomplete"
+"""The revision of a machine that has applied only a part of one."""
+
+WAKE_SECONDS = 300
+RENEWAL_PAUSE = 3600
+"""No certificate outlives its CA. So a new one may be due already."""
+FIRST_PAUSE, LONGEST_PAUSE = 1.0, 30.0
+ERRORS = (_client.KubernetesError, _host.HostError, _components_model.ComponentError, _reset_plan.ResetError)
+
+
+class Agent:
+    """The agent of this machine.
+
+    Its state has C(name) and C(address), the C(uid) of its Node, the applied C(revision), C(released_at) of the last release that it
+    has followed, and the C(definition) without its components.
+    """
+
+    def __init__(self) -> None:
+        self._join: dict[str, Any] = _files.read_json(JOIN)
+        self._state: dict[str, Any] = _files.read_json(STATE) or {}
+        self._renewed: dict[str, float] = {}
+
+    def step(self) -> None:
+        """Do the next thing that is due, or wait for a change of the Node."""
+        client, node = self._own_node()
+        if client is None or node is None:
+            self._enter()
+            return
+        try:
+            self._serve(client, node)
+        except (_host.HostError, _components_model.ComponentError) as error:
+            with contextlib.suppress(_client.KubernetesError):
+                self._report(client, {_model.REVISION: self._state.get("revision", ""), _model.PROBLEM: str(error)})
+            raise
+
+    def _serve(self, client: _client.Client, node: _model.Node) -> None:
+        release = _model.label(node, _model.RELEASE)
+        if release == _model.LEAVE:
+            self._leave(client)
+        if self._state.get("uid", node["metadata"]["uid"]) != node["metadata"]["uid"]:
+            _host.say("The new Node has another subnet for pods. Ending the old pods.")
+            _machine.reset(pods_only=True)
+            self._remember(revision="")
+        self._remember(uid=node["metadata"]["uid"])
+        applied = self._state.get("revision", "")
+        released_at = int(_model.label(node, _model.RELEASED_AT) or 0)
+        if not applied or (release not in ("", applied) and released_at > self._state.get("released_at", 0)):
+            definition = self._fetch(client)
+            # A later revision needs its own release, because the run may have to drain the node for it.
+            if not applied or definition["revision"] == release:
+                try:
+                    self._apply(client, definition, released_at=released_at)
+                except _host.HostError:
+                    if applied:
+                        with contextlib.suppress(*ERRORS):
+                            self._renew(client, self._state["definition"])
+                    raise
+        self._renew(client, self._state["definition"])
+        # The problem of a revision that was taken back stays, because the machine may still have a part of it.
+        report = {_model.REVISION: applied, **({} if applied == INCOMPLETE else {_model.PROBLEM: ""})}
+        if any(_model.annotation(node, key) != value for key, value in report.items()):
+            self._report(client, report)
+        self._wait(client, node)
+
+    def _wait(self, client: _client.Client, node: _model.Node) -> None:
+        query = {"fieldSelector": f"metadata.name={self._state['name']}"}
+        # The version of the list, because that of the Node may be older than what the API server remembers.
+        listed = client.request("GET", _client.NODES.path(), query=query)
+        if [one["metadata"]["resourceVersion"] for one in listed["items"]] == [node["metadata"]["resourceVersion"]]:
+            client.await_change(_client.NODES.path(), query=query, since=listed["metadata"]["resourceVersion"], seconds=WAKE_SECONDS)
+
+    # --- the API
+
+    def _connect(self, *, with_token: bool) -> _client.Client:
+        """A client of any API server that answers. Those of the user data come last, because they may be gone."""
+        known = self._state.get("definition", {}).get("servers", [])
+        own = {} if with_token else {"certificate": _credentials.certificate(_request.CLIENT), "key": _credentials.KEY}
+        context = _http.tls_context(ca=CA, **own)
+        servers = dict.fromkeys([*random.sample(known, len(known)), *self._join["servers"]])
+        answers = []
+        for server in servers:
+            answer = _http.http_request(f"{server}/readyz", context=_http.tls_context(ca=CA))
+            if answer.status == 200:
+                return _client.Client(server, context=context, token=self._join["token"] if with_token else "")
+            answers.append(f"{server}: {f'HTTP {answer.status}' if answer.status else answer.body}")
+        raise _client.KubernetesError(f"No API server is ready: {'; '.join(answers)}.")
+
+    def _own_node(self) -> tuple[Optional[_client.Client], Optional[_model.Node]]:
+        """The Node of this machine. None if there is none, or if the certificate is no longer accepted."""
+        if "name" not in self._state or not os.path.exists(_credentials.certificate(_request.CLIENT)):
+            return None, None
+        client = self._connect(with_token=False)
+        try:
+            node = client.get(_client.NODES.path(name=self._state["name"]))
+        except _client.KubernetesError as error:
+            if error.status != 401:
+                raise
+            return None, None
+        return client, node if node and self._claim(_request.CLIENT).owns(node) else None
+
+    def _fetch(self, client: _client.Client) -> dict[str, Any]:
+        """The current definition of the pool. Only the agent that comes with it is sure to understand it."""
+        path = f"/api/v1/namespaces/{_model.NAMESPACE}/secrets/{_model.secret_name(self._join['pool'])}"
+        data = {name: base64.b64decode(value) for name, value in client.request("GET", path)["data"].items()}
+        if data["agent.zip"] != _files.read_file(PROGRAM):
+            _host.say("Starting the new version of the agent.")
+            _files.write_file(PROGRAM, data["agent.zip"], mode="0600")
+            restart()
+        return dict(json.loads(data["definition.json"]))
+
+    def _report(self, client: _client.Client, annotations: dict[str, str]) -> None:
+        patch = {"metadata": {"annotations": {key: value[:1000] or None for key, value in annotations.items()}}}
+        client.merge(_client.NODES.path(name=self._state["name"]), patch, manager="pool-agent")
+
+    # --- the machine
+
+    def _remember(self, **values: Any) -> None:
+        if {**self._state, **values} != self._state:
+            self._state.update(values)
+            _files.write_json(STATE, self._state)
+
+    def _claim(self, usage: str) -> _request.Claim:
+        return _request.Claim(self._join["pool"], self._state["name"], self._state["address"], _credentials.public_key(), usage)
+
+    def _enter(self) -> None:
+        """Get a Node and a client certificate with the token."""
+        client = self._connect(with_token=True)
+        try:
+            definition = self._fetch(client)
+        except _client.KubernetesError as error:
+            if error.status != 401:
+                raise
+            raise _host.HostError(f"The token of the pool {self._join['pool']} is not valid. Use the current user data.") from error
+        _machine.install_packages(definition)
+        # Until it has had a Node, because cloud-init may give the machine its name and address late.
+        if "uid" not in self._state:
+            self._remember(name=_machine.find_name(definition), address=_machine.find_address(definition))
+        _host.say(f"Asking to join the pool {self._join['pool']} as {self._state['name']}, with the address {self._state['address']}.")
+        _credentials.obtain(client, self._claim(_request.CLIENT))
+        if self._own_node()[1] is None:
+            raise _host.HostError("The API server does not accept the new certificate, or the Node is gone already.")
+
+    def _renew(self, client: _client.Client, definition: _machine.Definition) -> None:
+        claim = self._claim(_request.CLIENT)
+        if claim.address not in _machine.addresses():
+            raise _host.HostError(f"This machine no longer has the address {claim.address}, with which it joined. Replace it.")
+        _machine.write(_credentials.ISSUER, definition["issuer"].encode())
+        for usage in _request.SIGNERS:
+            is_new = time.monotonic() - self._renewed.get(usage, float("-inf")) < RENEWAL_PAUSE
+            if _credentials.is_due(usage, seconds=0 if is_new else definition["certificate_seconds"]):
+                _credentials.obtain(client, dataclasses.replace(claim, usage=usage))
+                self._renewed[usage] = time.monotonic()
+                _host.say(f"Got a new {usage} certificate.")
+        _machine.install_certificates(definition)
+        if any(_credentials.is_due(usage, seconds=0) for usage in self._renewed):
+            raise _host.HostError("A new certificate is from another CA than the revision has, or the clock is wrong. Run site.")
+
+    def _apply(self, client: _client.Client, definition: _machine.Definition, *, released_at: int) -> NoReturn:
+        _host.say(f"Applying the revision {definition['revision']}.")
+        _machine.refuse_other_runtime(definition)
+        _machine.refuse_other_authority(definition, server=client.server)
+        _machine.install_packages(definition)
+        _machine.install_programs(definition)
+        kept = {key: value for key, value in definition.items() if key not in ("components", "programs")}
+        self._remember(revision=self._state.get("revision") and INCOMPLETE, definition=kept)
+        self._renew(client, definition)
+        try:
+            _machine.start_components(definition, self._claim(_request.CLIENT))
+        except _host.HostError:
+            # Each attempt restarts components. Only a new machine, which has no pods, tries again by itself.
+            self._remember(released_at=released_at)
+            raise
+        self._remember(revision=definition["revision"], released_at=released_at)
+        _host.say(f"{self._state['name']} is a ready node of the pool {self._join['pool']}.")
+        # Python would keep the memory that this has taken.
+        restart()
+
+    def _leave(self, client: _client.Client) -> NoReturn:
+        _host.say("Leaving the cluster, as the playbook remove asks.")
+        _machine.reset(pods_only=False)
+        _units.systemctl("disable", "pool-agent.service")
+        with contextlib.suppress(_client.KubernetesError):
+            self._report(client, {_model.REVISION: _model.LEAVE})
+        for name in _files.names_in(_credentials.FOLDER):
+            _files.remove_file(f"{_credentials.FOLDER}/{name}")
+        raise SystemExit
+
+
+def restart() -> NoReturn:
+    os.execv(sys.executable, [sys.executable, "-I", PROGRAM])  # noqa: S606 - this program
+
+
+def main() -> None:
+    agent, pause = Agent(), FIRST_PAUSE
+    while True:
+        try:
+            agent.step()
+            pause = FIRST_PAUSE
+            # A Node that changes all the time must not keep the agent busy.
+            time.sleep(0.1)
+        except ERRORS as error:
+            _host.say(f"{error} Trying again in {pause:.0f} s.")
+            time.sleep(pause * random.uniform(0.8, 1.2))  # noqa: S311 - so that the machines of a pool do not ask together
+            pause = min(pause * 2, LONGEST_PAUSE)

@@ -1,0 +1,142 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: decides which machines may be nodes of pools, and which Nodes are forgotten."""
+
+from __future__ import annotations
+
+import calendar
+import dataclasses
+import ipaddress
+import json
+import time
+from collections.abc import Collection, Iterable, Mapping
+from typing import Any, Optional
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan, _node_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model, _request
+
+WORKER = "node-role.kubernetes.io/worker"
+
+
+@dataclasses.dataclass(frozen=True)
+class Settings:
+    """What a run tells the approver.
+
+    Attributes:
+        pools: the pools by name.
+        names: the names of the hosts of the inventory, and of expelled ones.
+        addresses: the addresses of the hosts of the inventory, and of the API.
+        has_cloud_provider: whether a cloud controller manager initializes and deletes Nodes.
+        forget_after: seconds after which a silent Node is deleted; 0 for never.
+        flannel_prefix: the start of the annotations of flannel.
+    """
+
+    pools: Mapping[str, _model.Pool]
+    names: Collection[str] = ()
+    addresses: Collection[str] = ()
+    has_cloud_provider: bool = False
+    forget_after: float = 0
+    flannel_prefix: str = "flannel.alpha.coreos.com/"
+
+
+def _known(kind: Any, values: Mapping[str, Any]) -> dict[str, Any]:
+    return {field.name: values[field.name] for field in dataclasses.fields(kind) if field.name in values}
+
+
+def settings(text: str) -> Settings:
+    """Parse the settings. Those of later versions are ignored."""
+    values = json.loads(text)
+    pools = {name: _model.Pool(**_known(_model.Pool, pool)) for name, pool in values["pools"].items()}
+    return Settings(**{**_known(Settings, values), "pools": pools})
+
+
+@dataclasses.dataclass(frozen=True)
+class Decision:
+    """C(refusal) is empty if a request is approved. C(node) has to be created before, which claims its name."""
+
+    refusal: str = ""
+    node: Optional[Mapping[str, Any]] = None
+
+
+def decide(request: Mapping[str, Any], *, wanted: Settings, nodes: Mapping[str, _model.Node]) -> Decision:
+    """Decide on a signing request. C(nodes) are all Nodes of the cluster, by name."""
+    claim = _request.claim_of(request)
+    if claim is None:
+        return Decision("it is not a request of an agent")
+    if claim.pool not in wanted.pools:
+        return Decision(f"the cluster has no pool {claim.pool}")
+    has_token = claim.usage == _request.CLIENT and _model.token_group(claim.pool) in (request["spec"].get("groups") or ())
+    if not has_token and request["spec"].get("username") != claim.user:
+        return Decision(f"it comes neither from the node {claim.name}, nor with the token of the pool {claim.pool}")
+    if claim.name in wanted.names:
+        return Decision(f"the name {claim.name} belongs to a host of the inventory, or to an expelled one")
+    if claim.name in nodes:
+        # The same key: a renewal, or the machine was interrupted while it joined.
+        return Decision(
+            "" if claim.owns(nodes[claim.name]) else f"another machine has the Node {claim.name}. If it is gone, delete the Node"
+        )
+    if not has_token:
+        return Decision(f"the Node {claim.name} was deleted")
+    refusal = _why_not_new(claim, wanted=wanted, nodes=nodes.values())
+    return Decision(refusal, None if refusal else _new_node(claim, wanted))
+
+
+def _why_not_new(claim: _request.Claim, *, wanted: Settings, nodes: Collection[_model.Node]) -> str:
+    pool = wanted.pools[claim.pool]
+    if not pool.has_name(claim.name):
+        return f"the name {claim.name} does not match {pool.names}, the names of the pool {claim.pool}"
+    if ipaddress.IPv4Address(claim.address) not in ipaddress.IPv4Network(pool.network):
+        return f"the address {claim.address} is not in {pool.network}, the network of the pool {claim.pool}"
+    if claim.address in wanted.addresses:
+        return f"the address {claim.address} belongs to a host of the inventory, or to the API"
+    if owner := next((node for node in nodes if claim.address in _addresses(node)), None):
+        return f"the Node {owner['metadata']['name']} has the address {claim.address}. If its machine is gone, delete the Node"
+    if sum(_model.label(node, _model.POOL) == claim.pool for node in nodes) >= pool.maximum:
+        return f"the pool {claim.pool} has its maximum of {pool.maximum} nodes"
+    return ""
+
+
+def _addresses(node: _model.Node) -> list[str]:
+    return [_model.label(node, _model.ADDRESS), *(one["address"] for one in (node.get("status") or {}).get("addresses") or ())]
+
+
+def properties(name: str, pool: _model.Pool) -> dict[str, Any]:
+    """The labels and taints of a node, as the module node takes them."""
+    return {"name": name, "labels": {WORKER: "", **pool.labels}, "taints": list(pool.taints)}
+
+
+def _new_node(claim: _request.Claim, wanted: Settings) -> dict[str, Any]:
+    """A kubelet adds no taints to a Node that exists. flannel gives its device the hardware address that the annotation has."""
+    mac = _model.tunnel_mac(claim.address)
+    node = {
+        "apiVersion": "v1",
+        "kind": "Node",
+        "metadata": {
+            "name": claim.name,
+            "labels": {**claim.labels, _model.TUNNEL: mac.replace(":", "-")},
+            "annotations": {f"{wanted.flannel_prefix}backend-data": json.dumps({"VNI": 1, "VtepMAC": mac}, separators=(",", ":"))},
+        },
+        "spec": {"taints": [_cloud_plan.TAINT] if wanted.has_cloud_provider else []},
+    }
+    return _node_plan.patched(node, _node_plan.metadata_patch(node, _node_plan.wanted(properties(claim.name, wanted.pools[claim.pool]))))
+
+
+def age(stamp: str, *, now: float) -> float:
+    """Seconds since a time in the format of the API. A node can report one that Python does not know, such as the year 0."""
+    try:
+        return now - calendar.timegm(time.strptime(stamp, "%Y-%m-%dT%H:%M:%SZ"))
+    except ValueError:
+        return float("inf")
+
+
+def vanished(nodes: Iterable[_model.Node], *, wanted: Settings, now: float) -> list[_model.Node]:
+    """Nodes of pools that have been silent for too long. A cloud controller manager knows better whether a machine exists."""
+    if wanted.has_cloud_provider or not wanted.forget_after:
+        return []
+    return [node for node in nodes if _model.label(node, _model.POOL) and _silence(node, now=now) > wanted.forget_after]
+
+
+def _silence(node: _model.Node, *, now: float) -> float:
+    ready = next((one for one in (node.get("status") or {}).get("conditions") or () if one["type"] == "Ready"), {"status": "Unknown"})
+    return age(ready.get("lastTransitionTime") or node["metadata"]["creationTimestamp"], now=now) if ready["status"] == "Unknown" else 0

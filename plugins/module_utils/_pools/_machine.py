@@ -1,0 +1,148 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: applies the definition of a pool to a machine, with the code that the modules use for other hosts."""
+
+from __future__ import annotations
+
+import base64
+import ipaddress
+import json
+import os
+import shutil
+import socket
+import urllib.parse
+import urllib.request
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _apply as _artifacts_apply
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _apply, _observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _network, _platform, _system
+from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _host_reset, _reset_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _credentials, _model, _request
+
+Definition = Mapping[str, Any]
+
+PACKAGE_SECONDS = 900
+
+
+def find_name(definition: Definition) -> str:
+    command = definition["name_command"]
+    name = (_host.run(["sh", "-c", command]).out if command else socket.gethostname()).strip().lower()
+    if problem := _request.name_problem(name):
+        raise _host.HostError(f"The name {name!r} of this machine {problem}. Change it, or set name_command for the pool.")
+    return name
+
+
+def addresses() -> list[str]:
+    return [str(one.ip) for _interface, one in _network.addresses() if not one.ip.is_loopback]
+
+
+def find_address(definition: Definition) -> str:
+    own, network = addresses(), ipaddress.IPv4Network(definition["network"])
+    if found := [address for address in own if ipaddress.IPv4Address(address) in network]:
+        return found[0]
+    raise _host.HostError(f"This machine has no address in {network}, the network of its pool. It has {', '.join(own) or 'none'}.")
+
+
+def install_packages(definition: Definition) -> None:
+    """Install the packages whose commands are missing."""
+    manager = "dnf" if os.path.exists("/etc/redhat-release") else "apt-get"
+    packages = definition["packages"][manager]
+    missing = sorted({package for command, package in packages.items() if not shutil.which(command, path=_host.SEARCH_PATH)})
+    if missing:
+        _host.say(f"Installing {', '.join(missing)}.")
+        for words in (*([["update"]] if manager == "apt-get" else []), ["install", "-y", *missing]):
+            _host.run([manager, *words], timeout=PACKAGE_SECONDS, environment={"DEBIAN_FRONTEND": "noninteractive"})
+
+
+def write(path: str, content: bytes, *, mode: str = "0644") -> None:
+    if _files.read_file(path) != content:
+        _files.make_directory_of(path)
+        _files.write_file(path, content, mode=mode)
+
+
+def install_certificates(definition: Definition) -> None:
+    """Copy the key and the certificates to where the components of every worker have theirs."""
+    for path, usage in definition["certificates"].items():
+        write(f"{path.removesuffix('.crt')}.key", _files.read_file(_credentials.KEY) or b"", mode="0600")
+        write(path, _files.read_file(_credentials.certificate(usage)) or b"")
+
+
+class _NoRedirects(urllib.request.HTTPRedirectHandler):
+    def redirect_request(self, *_arguments: Any, **_options: Any) -> None:
+        """Leave redirects to the caller."""
+
+
+def open_url(url: str, *, method: str, timeout: float, **_of_ansible: Any) -> Any:
+    """What downloads need of the function in Ansible, which a machine does not have."""
+    parts = urllib.parse.urlsplit(url)
+    login, _at, server = parts.netloc.rpartition("@")
+    headers = {"Authorization": f"Basic {base64.b64encode(urllib.parse.unquote_to_bytes(login)).decode()}"} if login else {}
+    request = urllib.request.Request(parts._replace(netloc=server).geturl(), method=method, headers=headers)  # noqa: S310 - URLs of the inventory
+    return urllib.request.build_opener(_NoRedirects).open(request, timeout=timeout)
+
+
+def install_programs(definition: Definition) -> None:
+    architecture = _platform.describe()["architecture"]
+    if architecture not in definition["programs"]:
+        raise _host.HostError(f"This machine has the architecture {architecture}. Add it to the architectures of its pool.")
+    with _files.locked("artifacts"):
+        digests = _files.Digests(_artifacts_observe.DIGESTS).load()
+        remedy = "See that the machine reaches this server"
+        _artifacts_apply.ArtifactsOnHost(definition["programs"][architecture], digests, open_url=open_url, download_remedy=remedy).apply()
+        digests.save()
+
+
+def components(definition: Definition, *, name: str, address: str, resolver: str) -> list[_components_model.Component]:
+    """The components with the values of one machine."""
+    text = json.dumps(definition["components"])
+    for mark, value in ((_model.NAME_MARK, name), (_model.ADDRESS_MARK, address), (_model.RESOLVER_MARK, resolver)):
+        text = text.replace(mark, value)
+    return [_components_model.parse(entry) for entry in json.loads(text)]
+
+
+def refuse_other_runtime(definition: Definition) -> None:
+    if former := _component_table.former_runtime(definition["kinds"], _observe.read_records()):
+        raise _host.HostError(f"This machine runs {former[0]}, but its pool now has another container runtime. Replace the machine.")
+
+
+def refuse_other_authority(definition: Definition, *, server: str) -> None:
+    """A restore of etcd may bring back a definition with a dropped CA. With that, the agent could never reach the API again."""
+    path = f"{_credentials.FOLDER}/next-ca.crt"
+    write(path, "".join(definition["trust"].values()).encode())
+    answer = _http.http_request(f"{server}/readyz", context=_http.tls_context(ca=path))
+    if not answer.status:
+        raise _host.HostError(
+            f"With the CAs of the revision {definition['revision']}, {server} cannot be reached: {answer.body}. Run site."
+        )
+
+
+def start_components(definition: Definition, claim: _request.Claim) -> None:
+    """Start or restart what differs, and remove what the definition no longer has."""
+    for path, text in definition["trust"].items():
+        write(path, text.encode())
+    wanted = components(definition, name=claim.name, address=claim.address, resolver=_system.resolver()["path"])
+    names = {component.name for component in wanted}
+    former = [_components_model.Component(name, state=_components_model.ABSENT) for name in _observe.read_records() if name not in names]
+    with _files.locked("components"):
+        digests, applier = _files.Digests().load(), _apply.Applier(wait=True)
+        try:
+            for component in (*wanted, *former):
+                applier.add(_apply.ComponentOnHost(component, digests))
+            applier.finish()
+        except _apply.NotReadyError as error:
+            # Without the journal, which may quote a secret. Every node can read this message.
+            outcome = "It runs again as before. " * error.rolled_back
+            raise _host.HostError(f"{error.component} did not become ready: {error.cause}. {outcome}Read its journal.") from error
+        digests.save()
+
+
+def reset(*, pods_only: bool) -> None:
+    options = {"pods_only": pods_only, "delete_data": False, "grace_period": 10, "runtime_directories": _reset_plan.RUNTIME_DIRECTORIES}
+    host = _host_reset.HostReset(options)
+    host.apply(host.plan())

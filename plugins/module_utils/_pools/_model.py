@@ -1,0 +1,85 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: pools of workers, and the objects of the API through which runs, the approver and the agents talk.
+
+Agents of earlier versions and user data keep running, so the names in this file must not change.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import ipaddress
+import re
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+NAMESPACE = "kube-system"
+APPROVER = "pool-approver"
+"""The component on the masters."""
+APPROVER_OBJECT = "quorate-pool-approver"
+"""The name of its Lease, and of the ConfigMap with its settings."""
+
+# Labels of a Node. A node cannot change those with this prefix, so they are trusted.
+POOL = "node-restriction.kubernetes.io/quorate-pool"
+ADDRESS = "node-restriction.kubernetes.io/quorate-address"
+KEY = "node-restriction.kubernetes.io/quorate-key"
+TUNNEL = "node-restriction.kubernetes.io/quorate-tunnel"
+RELEASE = "node-restriction.kubernetes.io/quorate-release"
+"""The revision that the agent may apply, or C(LEAVE)."""
+RELEASED_AT = "node-restriction.kubernetes.io/quorate-released-at"
+"""Milliseconds since the epoch. An agent follows each release once, and no earlier one, which a restore of etcd would bring back."""
+LEAVE = "leave"
+
+# Annotations in which an agent reports about its own Node.
+REVISION = "quorate.io/revision"
+PROBLEM = "quorate.io/problem"
+
+# A definition is rendered once for all machines of a pool, with these in place of their own values. YAML quotes a text that starts with @.
+NAME_MARK, ADDRESS_MARK, RESOLVER_MARK = "@NODE_NAME@", "@NODE_ADDRESS@", "@NODE_RESOLVER@"
+
+Node = Mapping[str, Any]
+
+
+@dataclasses.dataclass(frozen=True)
+class Pool:
+    """An entry of cluster_pools, without its settings."""
+
+    names: str
+    network: str
+    maximum: int
+    labels: Mapping[str, str] = dataclasses.field(default_factory=dict)
+    taints: Sequence[str] = ()
+    architectures: Sequence[str] = ("amd64",)
+    name_command: str = ""
+    token_version: int = 1
+
+    def has_name(self, name: str) -> bool:
+        return re.fullmatch(expression(self.names), name) is not None
+
+
+def expression(names: str) -> str:
+    """The regular expression for a pattern of names."""
+    return names.replace(".", "[.]").replace("*", ".*")
+
+
+def secret_name(pool: str) -> str:
+    """The Secret with the agent and the definition of a pool."""
+    return f"quorate-pool-{pool}"
+
+
+def token_group(pool: str) -> str:
+    return f"system:bootstrappers:quorate-pool:{pool}"
+
+
+def tunnel_mac(address: str) -> str:
+    """The hardware address of the VXLAN device of a node. If a node could choose it, it could get the packets for the pods of another one."""
+    return ":".join(f"{part:02x}" for part in (0x02, 0x70, *ipaddress.IPv4Address(address).packed))
+
+
+def label(thing: Mapping[str, Any], key: str) -> str:
+    return str((thing["metadata"].get("labels") or {}).get(key, ""))
+
+
+def annotation(thing: Mapping[str, Any], key: str) -> str:
+    return str((thing["metadata"].get("annotations") or {}).get(key, ""))

@@ -1,0 +1,70 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: pool_definitions
+short_description: Publish what the machines of pools need to join
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - Renders the components of a worker for each pool of C(cluster_topology), and finds the URLs and digests of its programs.
+  - Applies them to the cluster with the agent, the token of each pool, and the settings of the approver.
+  - New machines get this revision at once. M(quorate.kubernetes.pool_nodes) releases it to the others.
+extends_documentation_fragment:
+  - quorate.kubernetes._attributes
+  - quorate.kubernetes._attributes.action
+  - quorate.kubernetes._internal
+attributes:
+  check_mode: {support: full}
+  diff_mode: {support: full}
+  idempotent: {support: full}
+options:
+  certificate_days:
+    description: Lifetime of the certificates that the controller managers sign. An agent renews them after half of it.
+    type: int
+    default: 7
+  flannel_prefix:
+    description: The start of the annotations of flannel.
+    type: str
+    default: flannel.alpha.coreos.com/
+  forget_after:
+    description: Seconds after which the approver deletes a silent Node, if the cluster has no cloud provider. V(0) for never.
+    type: int
+    default: 3600
+  former:
+    description: If this list has names of pools, the module deletes their objects and publishes nothing.
+    type: list
+    elements: str
+    default: []
+  pki_directory:
+    description: Directory of the authorities on the control node.
+    type: path
+    required: true
+  pki_passphrase:
+    description: Decrypts the keys there.
+    type: str
+    default: ""
+  server:
+    description: URL of the API server, as the host reaches it.
+    type: str
+    default: https://127.0.0.1:6443
+"""
+
+EXAMPLES = r"""
+- name: Publish the pools
+  quorate.kubernetes.pool_definitions:
+    pki_directory: "{{ inventory_dir }}/pki"
+  register: published
+"""
+
+RETURN = r"""
+revisions:
+  description: The revision of each pool.
+  returned: success
+  type: dict
+  sample: {web: 5f0c2a9be1d47733}
+"""

@@ -1,0 +1,67 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the objects of the API that each pool has, and the settings of the approver."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import json
+import urllib.parse
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _pool_secrets
+
+RBAC = "rbac.authorization.k8s.io"
+
+
+def _object(kind: str, name: str, **fields: Any) -> dict[str, Any]:
+    version = f"{RBAC}/v1" if kind.startswith("Role") else "v1"
+    return {"apiVersion": version, "kind": kind, "metadata": {"name": name, "namespace": _model.NAMESPACE}, **fields}
+
+
+def _data(values: Mapping[str, bytes]) -> dict[str, str]:
+    return {name: base64.b64encode(value).decode() for name, value in values.items()}
+
+
+def revision(definition: Mapping[str, Any], agent: bytes) -> str:
+    return hashlib.sha256(json.dumps(definition, sort_keys=True).encode() + agent).hexdigest()[:16]
+
+
+def of_pool(pool: str, *, token: str, definition: Mapping[str, Any], agent: bytes) -> list[dict[str, Any]]:
+    """The token and the definition of a pool. The definition is a Secret, because it may have the passwords of registries."""
+    name, identity = _model.secret_name(pool), _pool_secrets.token_id(pool)
+    of_token = {
+        "token-id": identity,
+        "token-secret": token.partition(".")[2],
+        "usage-bootstrap-authentication": "true",
+        "auth-extra-groups": _model.token_group(pool),
+    }
+    content = json.dumps({**definition, "revision": revision(definition, agent)}, sort_keys=True).encode()
+    # A node has no group but system:nodes.
+    readers = [{"apiGroup": RBAC, "kind": "Group", "name": group} for group in (_model.token_group(pool), "system:nodes")]
+    token_data = _data({key: value.encode() for key, value in of_token.items()})
+    return [
+        _object("Secret", f"bootstrap-token-{identity}", type="bootstrap.kubernetes.io/token", data=token_data),
+        _object("Secret", name, data=_data({"agent.zip": agent, "definition.json": content})),
+        _object("Role", name, rules=[{"apiGroups": [""], "resources": ["secrets"], "resourceNames": [name], "verbs": ["get"]}]),
+        _object("RoleBinding", name, roleRef={"apiGroup": RBAC, "kind": "Role", "name": name}, subjects=readers),
+    ]
+
+
+def of_approver(topology: Mapping[str, Any], *, forget_after: int, flannel_prefix: str) -> dict[str, Any]:
+    """The ConfigMap of the approver. Unused spares and leaving hosts keep their names and addresses too."""
+    hosts = [*topology["hosts"].values(), *topology["leaving"].values()]
+    of_api = [*topology["api"]["addresses"], urllib.parse.urlsplit(topology["api"]["endpoint"]).hostname]
+    settings = {
+        "pools": topology["pools"],
+        "names": sorted({*(host["name"] for host in hosts), *topology["expelled"]}),
+        "addresses": sorted(filter(None, {*(host["address"] for host in hosts), *of_api})),
+        "has_cloud_provider": topology["has_cloud_provider"],
+        "forget_after": forget_after,
+        "flannel_prefix": flannel_prefix,
+    }
+    return _object("ConfigMap", _model.APPROVER_OBJECT, data={"settings.json": json.dumps(settings, indent=1, sort_keys=True)})

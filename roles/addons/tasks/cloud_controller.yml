@@ -1,0 +1,11 @@
+---
+- name: Apply the cloud controller manager
+  quorate.kubernetes.manifests:
+    server: "https://127.0.0.1:{{ cluster_topology.api.port }}"
+    pki_directory: "{{ addons_pki_directory }}"
+    pki_passphrase: "{{ addons_pki_passphrase }}"
+    objects: "{{ addons_cloud_objects | quorate.kubernetes.as_list }}"
+    text: "{{ addons_cloud_text }}"
+    wait: true
+    wait_timeout: "{{ addons_ready_timeout }}"
+    record: cloud

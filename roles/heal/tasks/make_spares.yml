@@ -1,0 +1,23 @@
+---
+- name: Take the lock
+  ansible.builtin.include_role:
+    name: quorate.kubernetes.cluster
+    tasks_from: check
+  vars:
+    __cluster_lock: true
+    __cluster_run: "{{ cluster_topology.run }}"
+
+# The task before has begun a new plan.
+- name: Put the decision into the plan again
+  ansible.builtin.import_tasks: plan.yml
+
+- name: Make each spare
+  ansible.builtin.include_tasks: make_spare.yml
+  loop: "{{ __heal_decided.machines }}"
+  loop_control:
+    loop_var: __heal_machine
+  # One machine for each dead member, not one for each host.
+  run_once: true
+
+- name: Read the inventory again, which has the spares now
+  ansible.builtin.meta: refresh_inventory

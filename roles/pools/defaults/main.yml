@@ -1,0 +1,29 @@
+---
+# The variable cluster_pools describes the pools. These apply to all of them.
+
+# Lifetime of the certificates of the nodes of pools, in days. A node renews them after half of it.
+pools_certificate_days: 7
+
+# Seconds after which a silent Node of a pool is deleted, if the cluster has no cloud provider. 0 for never.
+pools_forget_after: 3600
+
+# Nodes of a pool that are changed at the same time, after the first one. It is a number, or a percentage.
+pools_batch: "{{ upgrade_batch | default(workers_batch | default(1)) }}"
+
+# Seconds in which a node has to download and apply a revision.
+pools_ready_timeout: 600
+
+# Folder on the control node for the files of the playbook user_data.
+pools_user_data_directory: "{{ inventory_dir }}/user_data"
+
+# Template of the unit of the agent, which is a part of the user data.
+pools_agent_unit_template: pool-agent.service.j2
+
+# Template of the RBAC rules and the admission policy of pools.
+pools_access_template: pool-access.yml.j2
+
+# Folder of the CAs on the control node. By default that of the role pki.
+pools_pki_directory: "{{ pki_directory | default(inventory_dir ~ '/pki') }}"
+
+# Passphrase of the keys there. By default that of the role pki.
+pools_pki_passphrase: "{{ pki_passphrase | default('') }}"

@@ -1,0 +1,32 @@
+---
+- name: Read the nodes
+  quorate.kubernetes.nodes_info:
+    server: "{{ __pools_server }}"
+    pki_directory: "{{ pools_pki_directory }}"
+    pki_passphrase: "{{ pools_pki_passphrase }}"
+  register: __pools_read
+
+- name: Check that the pools have no nodes
+  ansible.builtin.assert:
+    that: __pools_plan.without_pool | length == 0
+    fail_msg: >-
+      The cluster has the pool {{ lookup('quorate.kubernetes.plan', 'survey.former_pools') | join(', ') }}, but cluster_pools does not, and these nodes would be
+      cut off: {{ __pools_plan.without_pool[:10] | join(', ') }}. Your copy of the inventory may be outdated.
+      To end a pool, first set its maximum to 0, and delete its machines and their Nodes.
+    quiet: true
+
+- name: Delete the tokens and definitions
+  quorate.kubernetes.pool_definitions:
+    server: "{{ __pools_server }}"
+    pki_directory: "{{ pools_pki_directory }}"
+    pki_passphrase: "{{ pools_pki_passphrase }}"
+    former: "{{ lookup('quorate.kubernetes.plan', 'survey.former_pools') }}"
+
+- name: Delete the access rules, if no pool is left
+  quorate.kubernetes.manifests:
+    server: "{{ __pools_server }}"
+    pki_directory: "{{ pools_pki_directory }}"
+    pki_passphrase: "{{ pools_pki_passphrase }}"
+    templates: ["{{ pools_access_template }}"]
+    state: absent
+  when: not cluster_topology.pools

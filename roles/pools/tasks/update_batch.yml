@@ -1,0 +1,46 @@
+---
+# An autoscaler may have deleted some since the run has planned.
+- name: Read which nodes still exist
+  quorate.kubernetes.pool_nodes:
+    server: "{{ __pools_server }}"
+    pki_directory: "{{ pools_pki_directory }}"
+    pki_passphrase: "{{ pools_pki_passphrase }}"
+    names: "{{ __pools_batch }}"
+    revisions: "{{ __pools_revisions }}"
+  check_mode: true
+  changed_when: false
+  diff: false
+  register: __pools_now
+  when: __pools_drains
+
+- name: "Drain {{ __pools_batch | join(', ') }}"
+  quorate.kubernetes.node:
+    server: "{{ __pools_server }}"
+    pki_directory: "{{ pools_pki_directory }}"
+    pki_passphrase: "{{ pools_pki_passphrase }}"
+    nodes: "{{ __pools_now.nodes }}"
+    state: drained
+    delete_emptydir_data: "{{ workers_drain_emptydir | default(true) }}"
+    force: "{{ workers_drain_unmanaged | default(false) }}"
+    uncordon_on_failure: true
+    wait_timeout: "{{ workers_drain_timeout | default(300) }}"
+  when: __pools_drains and __pools_now.nodes | length > 0
+
+- name: "Release the revision to {{ __pools_batch | join(', ') }}"
+  quorate.kubernetes.pool_nodes:
+    server: "{{ __pools_server }}"
+    pki_directory: "{{ pools_pki_directory }}"
+    pki_passphrase: "{{ pools_pki_passphrase }}"
+    names: "{{ __pools_batch }}"
+    revisions: "{{ __pools_revisions }}"
+    wait_timeout: "{{ pools_ready_timeout }}"
+  register: __pools_released
+
+- name: Uncordon the nodes
+  quorate.kubernetes.node:
+    server: "{{ __pools_server }}"
+    pki_directory: "{{ pools_pki_directory }}"
+    pki_passphrase: "{{ pools_pki_passphrase }}"
+    nodes: "{{ __pools_released.nodes }}"
+    state: uncordoned
+  when: __pools_released.nodes | length > 0

@@ -1,0 +1,34 @@
+---
+- name: Read the nodes
+  quorate.kubernetes.nodes_info:
+    server: "{{ __pools_server }}"
+    pki_directory: "{{ pools_pki_directory }}"
+    pki_passphrase: "{{ pools_pki_passphrase }}"
+  register: __pools_read
+
+- name: Give the nodes the labels and taints of their pools
+  quorate.kubernetes.node:
+    server: "{{ __pools_server }}"
+    pki_directory: "{{ pools_pki_directory }}"
+    pki_passphrase: "{{ pools_pki_passphrase }}"
+    nodes: "{{ __pools_plan.properties }}"
+    wait_timeout: 10
+  when: __pools_plan.properties | length > 0
+
+- name: Update each batch
+  ansible.builtin.include_tasks: update_batch.yml
+  loop: "{{ __pools_plan.batches }}"
+  loop_control:
+    loop_var: __pools_batch
+
+# Last, so that they get no revision with which others have failed.
+- name: Release the revision to nodes that are not ready, which apply it when they can
+  quorate.kubernetes.pool_nodes:
+    server: "{{ __pools_server }}"
+    pki_directory: "{{ pools_pki_directory }}"
+    pki_passphrase: "{{ pools_pki_passphrase }}"
+    names: "{{ __pools_plan.not_ready }}"
+    revisions: "{{ __pools_revisions }}"
+    wait: "{{ __pools_waits_for_all }}"
+    wait_timeout: "{{ pools_ready_timeout }}"
+  when: __pools_plan.not_ready | length > 0

@@ -1,0 +1,12 @@
+---
+- name: Write the user data of each pool
+  quorate.kubernetes.user_data:
+    directory: "{{ pools_user_data_directory }}"
+    pki_directory: "{{ pools_pki_directory }}"
+    pki_passphrase: "{{ pools_pki_passphrase }}"
+    unit_template: "{{ pools_agent_unit_template }}"
+  register: __pools_written
+
+- name: Say where it is
+  ansible.builtin.debug:
+    msg: "{{ ['Give one file to the machines of each pool. It has the token of the pool, so keep it secret.'] + __pools_written.paths }}"

@@ -1,0 +1,24 @@
+---
+__pools_server: "https://127.0.0.1:{{ cluster_topology.api.port }}"
+
+__pools_flannel_prefix: "{{ __pools_flannel_flag ~ ('' if '/' in __pools_flannel_flag else '/') }}"
+__pools_flannel_flag: >-
+  {{ (flannel_flags | default({}, true) | quorate.kubernetes.as_mapping)['kube-annotation-prefix'] | default('flannel.alpha.coreos.com', true) }}
+
+# In a preview, the cluster may not run yet.
+__pools_can_ask: >-
+  {{ not ansible_check_mode or (ansible_facts.host_observation.components['pool-approver'] | default({})).get('unit', {}).get('active') == 'active' }}
+
+__pools_plan: >-
+  {{ __pools_staying | quorate.kubernetes.pool_plan(pools=cluster_topology.pools, revisions=__pools_revisions, batch=pools_batch) }}
+# The playbook remove has drained the nodes that leave, and they have to stay cordoned.
+__pools_staying: "{{ __pools_read.nodes | rejectattr('name', 'in', remove_plan.deleted | default([]) | map(attribute='name') | list) | list }}"
+__pools_revisions: "{{ __pools_published.revisions | default({}) }}"
+
+__pools_drains: "{{ (upgrade_drain | default(true) if __plan_drains | default(false) else workers_drain | default(false)) | bool }}"
+
+# A node that misses a stage of a rotation is cut off. So a rotation ignores a limit, and waits for nodes that are not ready.
+__pools_rotates: "{{ __rotate_stage is defined }}"
+__pools_waits_for_all: "{{ __pools_rotates and not rotate_ignore_outdated_clients | default(false) | bool }}"
+__pools_releases: "{{ (__pools_rotates or ansible_limit is not defined) and not __pools_publishes_only | default(false) and not __pools_are_cut_off }}"
+__pools_are_cut_off: "{{ 'kubernetes' in rotate_before.expired | default([]) }}"

@@ -1,0 +1,190 @@
+"""What the role pools publishes, and the playbook user_data. A fake action replaces the requests to the API."""
+
+from __future__ import annotations
+
+import base64
+import json
+import os
+import subprocess
+import sys
+import zipfile
+from pathlib import Path
+
+import pytest
+import yaml
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _machine
+
+ROOT = Path(__file__).resolve().parents[3]
+
+FAKE_ACTION = """
+import json
+import os
+from ansible.plugins.action import ActionBase
+
+
+class ActionModule(ActionBase):
+    def run(self, tmp=None, task_vars=None):
+        with open(os.environ["APPLIED"], "w") as applied:
+            json.dump(self._task.args.get("objects", []), applied)
+        return {"changed": True}
+"""
+PLAYBOOK = """
+- hosts: localhost:all
+  gather_facts: false
+  tasks:
+    - ansible.builtin.import_role: {name: quorate.kubernetes.cluster, tasks_from: check}
+- hosts: m1
+  gather_facts: false
+  tasks:
+    - quorate.kubernetes.authorities: {pki_directory: "{{ inventory_dir }}/pki"}
+    - ansible.builtin.include_role: {name: quorate.kubernetes.pools, tasks_from: update}
+    - ansible.builtin.include_role: {name: quorate.kubernetes.pools, tasks_from: user_data}
+"""
+PASSWORD = "password-of-the-registry"
+COMMON = {
+    "artifacts_source": "directory",
+    "artifacts_directory": "{{ inventory_dir }}/../programs",
+    "artifacts_mirror": "https://mirror.example.com/k8s",
+    "cluster_api_endpoint": "api.example.com:6443",
+    "workers_kubelet_config": {"maxPods": "{{ 10 * 5 }}"},
+    "workers_kube_proxy_mode": "",
+    "cluster_pools": {
+        "web": {"network": "10.0.1.0/24", "maximum": 5},
+        "batch": {
+            "network": "10.0.2.0/24",
+            "maximum": "5",
+            "settings": {
+                "container_runtime_name": "docker",
+                "workers_kubelet_config": {"maxPods": 20},
+                "node_keep_swap": "yes",
+            },
+        },
+        "private": {
+            "network": "10.0.2.0/24",
+            "maximum": 5,
+            "settings": {"container_runtime_registries": {"registry.example.com": {"username": "me", "password": PASSWORD}}},
+        },
+    },
+}
+
+
+def link(source, target, *, skip):
+    target.mkdir(parents=True, exist_ok=True)
+    for path in source.iterdir():
+        if path.name not in (skip, "collections"):
+            (target / path.name).symlink_to(path)
+
+
+def run(folder, common):
+    collection = folder / "ansible_collections/quorate/kubernetes"
+    link(ROOT, collection, skip="plugins")
+    link(ROOT / "plugins", collection / "plugins", skip="action")
+    link(ROOT / "plugins/action", collection / "plugins/action", skip="manifests.py")
+    (collection / "plugins/action/manifests.py").write_text(FAKE_ACTION)
+    target = _plan.Target(None, _component_table.versions("1.37"), "amd64", "/opt", images=True)
+    for artifact in _plan.expand(_component_table.artifacts(), target):
+        (folder / "programs" / artifact.key).parent.mkdir(parents=True, exist_ok=True)
+        (folder / "programs" / artifact.key).write_text(artifact.key)
+    (folder / "inventory").mkdir()
+    # Only the master has these, and no pool may get them.
+    master = {"ansible_host": "192.0.2.1", "node_sysctls": {"vm.swappiness": 7}}
+    groups = {
+        "all": {"vars": {**common, "artifacts_cache": str(folder / "cache")}},
+        "masters": {"hosts": {"m1": master}},
+        "workers": {"hosts": {"m1": None}},
+    }
+    (folder / "inventory/hosts.yml").write_text(yaml.safe_dump(groups))
+    (folder / "play.yml").write_text(PLAYBOOK)
+    environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
+    environment |= {"ANSIBLE_COLLECTIONS_PATH": str(folder), "ANSIBLE_NOCOLOR": "1", "APPLIED": str(folder / "applied.json")}
+    command = [sys.executable, "-m", "ansible", "playbook", "-vvv", "--diff", "-i", "inventory/hosts.yml", "--limit=m1", "play.yml"]
+    done = subprocess.run(command, env=environment, cwd=folder, capture_output=True, text=True, timeout=300, check=False)
+    return done.returncode, done.stdout + done.stderr
+
+
+@pytest.fixture(scope="module")
+def published(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("pools")
+    code, output = run(folder, COMMON)
+    assert code == 0, output[-4000:]
+    secrets = [one for one in json.loads((folder / "applied.json").read_text()) if one["kind"] == "Secret"]
+    return (
+        folder,
+        output,
+        {one["metadata"]["name"]: {key: base64.b64decode(value) for key, value in one["data"].items()} for one in secrets},
+    )
+
+
+def files_of(published, pool, name="web-1"):
+    definition = json.loads(published[2][f"quorate-pool-{pool}"]["definition.json"])
+    components = _machine.components(definition, name=name, address="10.0.1.7", resolver="/etc/resolv.conf")
+    return {file.path: file.content for component in components for file in component.written()}
+
+
+def test_machine_gets_the_variables_of_all_and_its_own_values(published):
+    files = files_of(published, "web", name="123")
+    assert int(yaml.safe_load(files["/etc/kubernetes/kubelet/config.yaml"])["maxPods"]) == 50
+    proxy = yaml.safe_load(files["/etc/kubernetes/kube-proxy/config.yaml"])
+    assert (proxy["hostnameOverride"], proxy["mode"]) == ("123", "iptables")
+    assert "--node-ip=10.0.1.7" in files["/etc/systemd/system/kubelet.service"]
+    assert "192.0.2.1:6443" in files["/etc/kubernetes/load-balancer/haproxy.cfg"]
+    assert [path for path, text in files.items() if "@NODE" in text or "@POOL" in text or "swappiness" in text] == []
+
+
+def test_settings_apply_to_their_pool_only(published):
+    batch, web = files_of(published, "batch"), files_of(published, "web")
+    assert yaml.safe_load(batch["/etc/kubernetes/kubelet/config.yaml"])["maxPods"] == 20
+    assert ["/etc/systemd/system/docker.service" in files for files in (batch, web)] == [True, False]
+    login = base64.b64encode(f"me:{PASSWORD}".encode()).decode()
+    texts = [str(files_of(published, pool)) for pool in ("private", "web")]
+    assert [PASSWORD in text or login in text for text in texts] == [True, False]
+    programs = json.loads(published[2]["quorate-pool-batch"]["definition.json"])["programs"]["amd64"]["files"]
+    assert "https://mirror.example.com/k8s/docker/29.8.1/amd64/dockerd" in [one["url"] for one in programs]
+    assert [one["path"] for one in programs if "kube-apiserver" in one["path"] or len(one["sha256"]) != 64] == []
+
+
+def test_user_data_has_the_token_and_no_output_has(published):
+    folder, output, secrets = published
+    path = folder / "inventory/user_data/web.cloud-init.txt"
+    join = json.loads(yaml.safe_load(path.read_text())["write_files"][0]["content"])
+    identity, secret = join["token"].split(".")
+    assert secrets[f"bootstrap-token-{identity}"]["token-secret"].decode() == secret
+    assert join["servers"] == ["https://api.example.com:6443"]
+    assert (path.stat().st_mode & 0o777, path.stat().st_size < 16000) == (0o600, True)
+    assert secret not in output
+    assert PASSWORD not in output
+    subprocess.run(["sh", "-n", path.with_name("web.script.txt")], check=True)
+
+
+def test_agent_needs_only_the_standard_library(published, tmp_path):
+    (tmp_path / "agent.zip").write_bytes(published[2]["quorate-pool-web"]["agent.zip"])
+    first = zipfile.ZipFile(tmp_path / "agent.zip").read("__main__.py").decode().splitlines()[0]
+    subprocess.run([sys.executable, "-I", "-S", "-c", f"import sys; sys.path.insert(0, 'agent.zip'); {first}"], cwd=tmp_path, check=True)
+
+
+def test_all_mistakes_in_settings_are_reported_before_anything_is_made(tmp_path):
+    def pool(**settings):
+        return {"network": "10.0.1.0/24", "maximum": 1, "settings": settings}
+
+    pools = {
+        "a": pool(workers_kubelet_conifg={}),
+        "b": pool(node_labels={"a": "b"}, etcd_flags={}),
+        "c": pool(container_runtime_name="podman"),
+        "d": pool(artifacts_mirror=""),
+        "e": pool(workers_kubelet_unit_template="/no/such.j2"),
+    }
+    code, output = run(tmp_path, {**COMMON, "cluster_pools": pools})
+    assert code
+    for words in (
+        "Did you mean workers_kubelet_config?",
+        "Use labels of the pool",
+        "settings has etcd_flags, which would have no effect there",
+        "pool c: container_runtime_name is",
+        "pool d: artifacts_source is directory",
+        "pool e: workers_kubelet_unit_template is",
+    ):
+        assert words in " ".join(output.split())
+    assert not (tmp_path / "inventory/pki").exists()

@@ -1,0 +1,52 @@
+"""The variable cluster_pools."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import Pool
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _pool_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+
+VALID = {"network": "10.0.1.0/24", "maximum": 3}
+
+
+def inventory(pools, **variables):
+    defaults = {"cluster_pools": {}, "cluster_pod_network": "10.244.0.0/16", "cluster_service_network": "10.96.0.0/16"}
+    return Inventory({"masters": ["Node_1"]}, {"Node_1": {"cluster_pools": pools, **variables}}, {}, defaults)
+
+
+def test_text_and_empty_values_are_read_as_everywhere():
+    given = inventory({"web": {**VALID, "maximum": "0", "names": "", "labels": None, "taints": "a:NoSchedule", "architectures": []}})
+    assert list(_pool_checks.problems(given)) == []
+    assert _pool_checks.pools(given) == {"web": Pool("web-*", "10.0.1.0/24", 0, taints=["a:NoSchedule"])}
+
+
+@pytest.mark.parametrize(
+    ("pools", "words"),
+    [
+        ({"Web": VALID}, "its name is not"),
+        ({"web": None}, "has no network"),
+        ({"web": "big"}, "a mapping"),
+        ({"web": {**VALID, "maximun": 3}}, "did you mean maximum?"),
+        ({"web": {**VALID, "maximum": None}}, "has no value"),
+        ({"web": {**VALID, "maximum": -1}}, "a number from 0 on"),
+        ({"web": {**VALID, "network": ""}}, "is no IPv4 network"),
+        ({"web": {**VALID, "network": "10.0.1.5/24"}}, "is no IPv4 network"),
+        ({"web": {**VALID, "network": "10.244.8.0/24"}}, "overlaps cluster_pod_network"),
+        ({"web": {**VALID, "names": "web-')"}}, "digits, dots, dashes and *"),
+        ({"node": VALID}, "also matches Node_1"),
+        ({"web": {**VALID, "labels": {"a": 1}}}, "is no text"),
+        ({"web": {**VALID, "labels": {"node-restriction.kubernetes.io/quorate-pool": "db"}}}, "belongs to the collection"),
+        ({"web": {**VALID, "taints": ["a"]}}, "in taints"),
+        ({"web": {**VALID, "architectures": ["x86"]}}, "only amd64, arm64"),
+    ],
+)
+def test_each_mistake_is_one_problem(pools, words):
+    [problem] = _pool_checks.problems(inventory(pools))
+    assert words in problem.what
+
+
+def test_pools_need_the_default_store_of_flannel():
+    [problem] = _pool_checks.problems(inventory({"web": VALID}, flannel_store="etcd"))
+    assert "flannel_store is etcd" in problem.what
