@@ -37,7 +37,7 @@ UPGRADE_FROM := 1.36.4
 ARM64_PACKAGES := agnhost cni_plugins containerd coredns flannel flannel_cni kubernetes pause runc
 
 # The scenarios in LONG run only with test-all.
-LONG := arm64 cloud distributions external heal journey members members_moved official one_master ordinary pools reboot rotate runtimes server takeover upgrade_failure
+LONG := arm64 cloud distributions external heal journey large members members_moved official one_master ordinary pools reboot rotate runtimes server takeover upgrade_failure
 SCENARIOS := $(patsubst molecule/%/molecule.yml,%,$(wildcard molecule/*/molecule.yml))
 CORE := $(filter-out $(LONG),$(SCENARIOS))
 
@@ -143,11 +143,16 @@ molecule: tested-binaries ## test whole clusters in containers: SCENARIO=name (d
 	@$(if $(filter upgrade% journey runtimes,$(or $(SCENARIO),$(CORE))),$(LAB) binaries --kubernetes $(UPGRADE_FROM))
 	@$(if $(filter runtimes,$(SCENARIO)),$(LAB) runtimes)
 	@$(if $(filter arm64,$(SCENARIO)),$(LAB) binaries --architecture arm64 --only $(ARM64_PACKAGES))
+	@$(if $(filter large,$(SCENARIO)),$(LAB) binaries --only kwok)
 	QUORATE_TEST_INSTALL=$(INSTALL) tests/gate/molecule.sh $(or $(SCENARIO),$(CORE))
 
 .PHONY: bench
 bench: venv ## compare the run time of a playbook with ansible -m ping, for the cluster of INVENTORY
 	@python -m tests.bench --inventory "$(INVENTORY)" $(ARGS)
+
+.PHONY: bench-scale
+bench-scale: venv ## measure the control node with 50, 200 and 2,000 played workers: ARGS="--workers 50 --runs unchanged status"
+	@PYTHONPATH=collections python -m tests.bench.scale $(ARGS)
 
 .PHONY: bench-joins
 bench-joins: tested-binaries ## measure how long 200 simulated machines of a pool take to join at once (ARGS=number)

@@ -2,9 +2,9 @@
 
 It compares a run without changes with `ansible all -m ping`. Options add more measurements:
 
-- --fresh replaces the hosts, and measures the installation of the cluster.
+- --fresh replaces the hosts, and compares the installation of the cluster with that by bare.py.
 - --upgrade measures an upgrade without draining nodes. --from sets the version to start from.
-- --bare and --bare-upgrade compare these with another tool. Pass its command, or the seconds that it took.
+- --bare and --bare-upgrade compare these with another tool instead. Pass its command, or the seconds that it took.
 - --probe sends requests through each node during the upgrade: ten reads and two writes per second.
 """
 
@@ -152,7 +152,8 @@ def main() -> None:
     def replace_hosts() -> None:
         timed([sys.executable, "-m", "lab", "hosts", "--inventory", str(options.inventory), "--fresh"])
 
-    bare, bare_upgrade = duration(options.bare, before=replace_hosts), duration(options.bare_upgrade)
+    baseline = shlex.join([sys.executable, "-m", "tests.bench.bare", str(options.inventory)]) if options.fresh else None
+    bare, bare_upgrade = duration(options.bare or baseline, before=replace_hosts), duration(options.bare_upgrade)
     comparisons = []
     if options.fresh:
         replace_hosts()

@@ -1,0 +1,152 @@
+"""A cluster of played hosts, and runs of Ansible on it."""
+
+from __future__ import annotations
+
+import dataclasses
+import datetime
+import ipaddress
+import json
+import os
+import re
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
+from tests.bench.played.host import KEY, Host
+from tests.bench.played.server import serve
+
+ROOT = Path(__file__).resolve().parents[3]
+MINORS = ("1.36", "1.37")
+FIRST_ADDRESS = ipaddress.ip_address("198.18.0.10")  # of the range for benchmarks
+
+
+@dataclasses.dataclass(frozen=True)
+class Run:
+    """C(cpu) is that of all processes, and C(memory) the MiB of all of them at their peak. C(calls) have host, module and arguments."""
+
+    code: int
+    output: str
+    seconds: float
+    cpu: float
+    memory: float
+    calls: list[tuple[str, str, dict]]
+
+    def ok(self) -> Run:
+        assert self.code == 0, self.output[-4000:]
+        return self
+
+    @property
+    def changed(self) -> list[str]:
+        return re.findall(r"(?m)^(\S+) +: ok=\d+ +changed=[1-9]", self.output)
+
+
+class Cluster:
+    """Masters m1, m2, ... and workers w0001, w0002, ... Programs are tiny files, so that only the number of hosts counts."""
+
+    def __init__(self, folder: Path, *, masters: int = 3) -> None:
+        self.folder, self.inventory, self._states = folder, folder / "inventory", folder / "hosts"
+        self.inventory.mkdir(parents=True, exist_ok=True)
+        self._states.mkdir(exist_ok=True)
+        self.variables = {
+            "ansible_connection": "played",
+            "ansible_python_interpreter": "/usr/bin/python3",
+            "artifacts_cache": str(folder / "cache"),
+            "artifacts_directory": str(folder / "programs"),
+            "artifacts_source": "directory",
+            "cluster_pod_network": "10.128.0.0/11",
+            "cluster_version": _component_table.versions(MINORS[0])["kubernetes"],
+            "etcd_snapshot_destination": "",
+            "workers_batch": "10%",
+        }
+        self.groups = {"masters": {}, "workers": {}}
+        for minor in MINORS:
+            for package, entry in _component_table.artifacts().items():
+                (programs := folder / "programs" / package / _component_table.versions(minor)[package] / "amd64").mkdir(
+                    parents=True, exist_ok=True
+                )
+                for name in entry["files"]:
+                    (programs / name).write_text(str(programs / name))
+        for number in range(1, masters + 1):
+            self.add("masters", f"m{number}")
+
+    def host(self, name: str) -> Host:
+        return Host(self._states, name)
+
+    def change(self, name: str, **state) -> None:
+        host = self.host(name)
+        host.state.update(state)
+        host.save()
+
+    def add(self, group: str, name: str, address: str = "") -> str:
+        address = address or str(FIRST_ADDRESS + sum(map(len, self.groups.values())))
+        self.groups[group][name] = {"node_address": address}
+        if not (self._states / f"{name}.json").exists():
+            Host.create(self._states, name, address)
+        return name
+
+    def add_workers(self, number: int) -> list[str]:
+        """Put empty hosts into the inventory."""
+        first = len(self.groups["workers"]) + 1
+        return [self.add("workers", f"w{one:04}") for one in range(first, first + number)]
+
+    def build(self, workers: int) -> None:
+        """Run site for the masters and one worker. The others get what this one got, with their names and addresses."""
+        (first,) = self.add_workers(1)
+        calls = self.playbook("site").ok().calls
+        others = self.add_workers(workers - 1)
+        # Settings follow the size.
+        calls += self.playbook("site", f"--limit=masters,{first}").ok().calls
+        got = json.dumps([(module, arguments) for name, module, arguments in calls if name == first and module != "host_facts"])
+        store, model = _authority.AuthorityStore(str(self.inventory / "pki")), self.host(first)
+        node = json.dumps(model.state["node"])
+        for host in map(self.host, others):
+            for module, arguments in json.loads(got.replace(first, host.name).replace(model.state["address"], host.state["address"])):
+                for one in arguments["certificates"] if module == "certificates" else ():
+                    subject = _x509.Subject(**{field.name: one[field.name] for field in dataclasses.fields(_x509.Subject)})
+                    one["content"] = store.sign(
+                        one["authority"], subject, public_key=KEY.public_key(), life=datetime.timedelta(one["days"])
+                    )
+                getattr(host, module)(arguments)
+            host.state["node"] = json.loads(node.replace(first, host.name))
+            host.save()
+
+    def playbook(self, name: str, *arguments: str) -> Run:
+        return self._run("playbook", f"quorate.kubernetes.{name}", *arguments)
+
+    def ping(self) -> Run:
+        return self._run("adhoc", "all", "--module-name=ping")
+
+    def _run(self, program: str, *arguments: str) -> Run:
+        groups = {name: {"hosts": hosts} for name, hosts in self.groups.items()}
+        (self.inventory / "hosts.json").write_text(json.dumps({"all": {"vars": self.variables}, **groups}))
+        environment = {
+            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
+            "ANSIBLE_CONNECTION_PLUGINS": str(Path(__file__).with_name("connection_plugins")),
+            "ANSIBLE_NOCOLOR": "1",
+        }
+        command = [sys.executable, "-m", "ansible", program, "-i", self.inventory / "hosts.json", *arguments]
+        began, memory, log, calls = time.monotonic(), 0.0, self.folder / "output.log", []
+        with serve(self._states, calls) as hosts, log.open("w") as output:
+            environment = {**os.environ, **environment, "QUORATE_PLAYED": hosts}
+            process = subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
+            looked = began
+            while not (ended := os.wait4(process.pid, os.WNOHANG))[0]:
+                time.sleep(0.05)
+                if time.monotonic() - looked > 1:
+                    memory, looked = max(memory, _memory(process.pid)), time.monotonic()
+            seconds = time.monotonic() - began
+        process.returncode = os.waitstatus_to_exitcode(ended[1])
+        return Run(process.returncode, log.read_text(), seconds, ended[2].ru_utime + ended[2].ru_stime, memory, calls)
+
+
+def _memory(process: int) -> float:
+    """The MiB of a process and its descendants. A page that they share counts once."""
+    try:
+        own = re.search(r"(?m)^Pss: +(\d+)", Path(f"/proc/{process}/smaps_rollup").read_text())
+        children = Path(f"/proc/{process}/task/{process}/children").read_text().split()
+    except OSError:
+        return 0
+    return (int(own[1]) / 1024 if own else 0) + sum(_memory(int(child)) for child in children)
