@@ -32,6 +32,7 @@ action_groups:
     - host_facts
     - host_reset
     - kubeconfig
+    - left_out
     - local_backup
     - manifests
     - node

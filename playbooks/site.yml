@@ -2,7 +2,7 @@
 # Builds the cluster that the inventory describes, or changes it to match. Run it as often as you like.
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
-  vars: {__cluster_installs: true}
+  vars: {__cluster_installs: true, __cluster_leaves_out: true}
 - name: Read the state of the cluster, if versions change
   import_playbook: stages/cluster_state.yml
 - name: Check the hosts and versions
@@ -30,3 +30,5 @@
 - name: Run the hook after_run
   import_playbook: stages/hook.yml
   vars: {__cluster_hook: after_run}
+- name: Name the workers that were left out
+  import_playbook: stages/left_out.yml

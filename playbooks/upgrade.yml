@@ -3,7 +3,7 @@
 # It has the same stages as site, but saves a snapshot first and drains the nodes. --check prints the order and everything that prevents the upgrade.
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
-  vars: {__cluster_installs: true}
+  vars: {__cluster_installs: true, __cluster_leaves_out: true}
 - name: Read the state of the cluster
   import_playbook: stages/cluster_state.yml
 - name: Check the hosts and versions
@@ -45,3 +45,5 @@
 - name: Run the hook after_run
   import_playbook: stages/hook.yml
   vars: {__cluster_hook: after_run}
+- name: Name the workers that were left out
+  import_playbook: stages/left_out.yml

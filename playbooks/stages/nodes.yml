@@ -32,10 +32,19 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    - name: Start the node
-      ansible.builtin.include_role:
-        name: quorate.kubernetes.workers
-        tasks_from: start
+    - name: Start the node, or leave it out
+      vars:
+        __fail_on_lost_connection: true
+      block:
+        - name: Start the node
+          ansible.builtin.include_role:
+            name: quorate.kubernetes.workers
+            tasks_from: start
+      rescue:
+        - name: Leave the host out, or fail
+          ansible.builtin.include_role:
+            name: quorate.kubernetes.cluster
+            tasks_from: leave_out
 
 # Before other nodes are drained, because the evicted pods need a node.
 - name: Uncordon nodes that an interrupted run left cordoned

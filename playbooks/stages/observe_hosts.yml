@@ -4,10 +4,17 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    - name: Observe the host
-      ansible.builtin.import_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: observe
+    - name: Observe the host, or leave it out
+      block:
+        - name: Observe the host
+          ansible.builtin.import_role:
+            name: quorate.kubernetes.cluster
+            tasks_from: observe
+      rescue:
+        - name: Leave the host out, or fail
+          ansible.builtin.include_role:
+            name: quorate.kubernetes.cluster
+            tasks_from: leave_out
 
     - name: Decide what follows from the observations
       ansible.builtin.import_role:

@@ -35,7 +35,7 @@
         tasks_from: plan
 
 - name: Plan the nodes
-  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.nodes') }}"
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.nodes_to_compare') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true

@@ -15,9 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError, Link, Pinned
 from ansible_collections.quorate.kubernetes.plugins.modules.artifacts import ARGUMENT_SPEC
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _groups, _host_action, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RunMemory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _groups, _host_action, _observation, _programs
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver, Unresolved
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
 
@@ -44,14 +42,10 @@ class ActionModule(_host_action.HostAction):
 
     def _run(self, settings: dict[str, Any], task_vars: dict[str, Any], result: dict[str, Any]) -> None:
         observation = _observation.current(task_vars)
-        wanted, everything = self._expand(settings, observation)
+        wanted, everything = _programs.expand(settings, observation)
         links = _plan.links(wanted, settings["links"])
         check = self._task.check_mode or settings["state"] == "observed"
-        # Ansible creates this directory for each run, and deletes it at the end.
-        memory = RunMemory(
-            os.path.join(_ansible.setting("DEFAULT_LOCAL_TMP"), "quorate-artifacts"), host=task_vars.get("inventory_hostname", "")
-        )
-        resolver = Resolver(settings, check=check, progress=self._display.display, memory=memory)
+        resolver = _programs.resolver(self, settings, host=task_vars.get("inventory_hostname", ""), check=check)
         observed = observation.get("artifacts")
         if observed is None:
             observed = self._observe(settings, wanted, links, task_vars, result)
@@ -74,26 +68,6 @@ class ActionModule(_host_action.HostAction):
             result["changed"] = True
             if not check:
                 self._install(settings, resolver, pinned=pinned, files=files, links=links, task_vars=task_vars, result=result)
-
-    def _expand(
-        self, settings: Mapping[str, Any], observation: Mapping[str, Any]
-    ) -> tuple[tuple[_plan.Artifact, ...], tuple[_plan.Artifact, ...]]:
-        architecture = settings["architecture"] or (observation.get("platform") or {}).get("architecture") or ""
-
-        def target(kinds: frozenset[str] | None) -> _plan.Target:
-            return _plan.Target(
-                kinds=kinds,
-                versions=settings["versions"],
-                architecture=architecture,
-                destination=settings["destination"],
-                images=settings["images"],
-            )
-
-        packages = settings["packages"]
-        wanted = _plan.expand(packages, target(frozenset(settings["kinds"])))
-        # Also expand the other files of the same archives. Only for packages that this host needs, because only these must have a version.
-        needed = {artifact.package for artifact in wanted}
-        return wanted, _plan.expand({name: package for name, package in packages.items() if name in needed}, target(None))
 
     def _observe(
         self,

@@ -13,7 +13,13 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _denials, _folder_owners, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
+    _arguments,
+    _denials,
+    _folder_owners,
+    _observation,
+    _scale_record,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _authority,
@@ -77,6 +83,8 @@ class ActionModule(ActionBase):
             _authority_apply.refuse_lost(maker, store, hosts)
         if not arguments["restores"]:
             _outdated_keys.refuse(store, {name: observed.get(name, {}) for name in topology.get("masters", ())})
+        # Before the keys, because a cluster with keys and without a record has the narrow pod network.
+        recorded = _scale_record.record(store, topology, apply=not self._task.check_mode)
         if steps and not self._task.check_mode:
             steps = maker.carry_out()
         if not self._task.check_mode:
@@ -87,7 +95,7 @@ class ActionModule(ActionBase):
         for step in () if self._task.check_mode else repair.steps.values():
             step.do()
         warnings += filter(None, [*repair.warnings, repair.downtime])
-        words = [step.words for step in (*steps, *repair.steps.values())]
+        words = [*recorded, *(step.words for step in (*steps, *repair.steps.values()))]
         return {
             "changed": bool(words),
             "plan": words,

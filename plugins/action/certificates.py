@@ -9,29 +9,22 @@ import dataclasses
 import datetime
 import hashlib
 import time
-from collections.abc import Iterable, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Optional
+from collections.abc import Mapping, Sequence
+from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _denials, _host_action, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
+    _arguments,
+    _certificate_plan,
+    _denials,
+    _host_action,
+    _observation,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _outdated_keys, _plan, _x509
 
-if TYPE_CHECKING:
-    from cryptography import x509
-
 MODULE = "quorate.kubernetes.certificates"
-ARGUMENT_SPEC: dict[str, Any] = {
-    "certificates": {"type": "list", "elements": "dict", "default": []},
-    "trust": {"type": "list", "elements": "dict", "default": []},
-    "pki_directory": {"type": "path", "required": True},
-    "passphrase": {"type": "str", "default": "", "no_log": True},
-    "renew": {"type": "list", "elements": "str", "default": []},
-    "renew_only": {"type": "bool", "default": False},
-    "renew_before_days": {"type": "int", "default": _model.RENEW_BEFORE_DAYS},
-    "retired": {"type": "list", "elements": "path", "default": []},
-}
 
 
 class RemoteError(Exception):
@@ -48,7 +41,7 @@ class ActionModule(_host_action.HostAction):
     def run(self, tmp: Optional[str] = None, task_vars: Optional[dict[str, Any]] = None) -> dict[str, Any]:
         task_vars = task_vars or {}
         result: dict[str, Any] = super().run(tmp, task_vars)
-        arguments = _arguments.validated(self, ARGUMENT_SPEC)
+        arguments = _arguments.validated(self, _certificate_plan.ARGUMENT_SPEC)
         self._executions = 0
         try:
             result.update(self._work(arguments, task_vars))
@@ -68,15 +61,14 @@ class ActionModule(_host_action.HostAction):
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
         observation, contacted = self._observation([*certificates, *trust], task_vars)
         _authority.refuse_foreign(store, {task_vars.get("inventory_hostname", ""): observation["certificates"]})
-        plan = Plan(store, observation, renew_before_days=arguments["renew_before_days"], renew=arguments["renew"])
-        in_use = {entry.path for entry in certificates} | {entry.path for entry in trust}
-        retired = [] if arguments["renew_only"] else sorted(set(arguments["retired"]) - in_use)
+        plan = _certificate_plan.Plan(store, observation, renew_before_days=arguments["renew_before_days"], renew=arguments["renew"])
+        retired = [] if arguments["renew_only"] else _certificate_plan.retired(arguments["retired"], in_use=[*certificates, *trust])
         retiring = [f"retire {path}: it is no longer in use" for path in retired if path in observation["certificates"]]
         if arguments["renew_only"]:
             renewals = [renewal for renewal in map(plan.renewal, certificates) if renewal]
             certificates, trust, steps = tuple(one for one, _step in renewals), (), [step for _one, step in renewals]
         else:
-            steps = [step for step in (*map(plan.certificate, certificates), *map(plan.trust, trust)) if step]
+            steps = plan.steps(certificates, trust)
         known = {"observation": observation} if contacted else {}
         if not steps and not retiring:
             return {"changed": False, "plan": [], **known}
@@ -117,7 +109,7 @@ class ActionModule(_host_action.HostAction):
                 "certificates": [
                     {**_sent(certificate), **signed.get(certificate.path, {})} for certificate, _step in wanted.certificates_with_steps()
                 ],
-                "trust": [{**_sent(bundle), "content": _bundle(store, bundle)} for bundle in wanted.trust_with_steps()],
+                "trust": [{**_sent(bundle), "content": _certificate_plan.bundle(store, bundle)} for bundle in wanted.trust_with_steps()],
                 "retired": list(wanted.retired),
             },
             task_vars,
@@ -153,59 +145,6 @@ class Wanted:
         return [bundle for bundle in self.trust if bundle.path in paths]
 
 
-class Plan:
-    """Compares the state of a host with the wanted certificates and bundles."""
-
-    def __init__(
-        self, store: _authority.AuthorityStore, observation: Mapping[str, Any], *, renew_before_days: float, renew: Sequence[str] = ()
-    ) -> None:
-        self._store = store
-        self._certificates = observation["certificates"]
-        self._files = observation["files"]
-        self._renew_before_days = renew_before_days
-        self._renew = renew
-        self._now = time.time()
-
-    def certificate(self, wanted: _model.Certificate) -> Optional[_plan.CertificateStep]:
-        facts = self._facts(wanted, self._store.known(wanted.authority))
-        return _plan.plan_certificate(wanted, facts, **self._options(wanted))
-
-    def renewal(self, wanted: _model.Certificate) -> Optional[tuple[_model.Certificate, _plan.CertificateStep]]:
-        # Somebody may have the key of a former authority, and could sign any name with it.
-        facts = self._facts(wanted, self._store.trusted_certificates(wanted.authority))
-        return _plan.plan_renewal(wanted, facts, **self._options(wanted))
-
-    def _options(self, wanted: _model.Certificate) -> dict[str, Any]:
-        return {
-            "issuer": self._store.issuer(wanted.authority),
-            "now": self._now,
-            "renew_before_days": self._renew_before_days,
-            "requested": _model.ALL in self._renew or wanted.name.partition(" ")[0] in self._renew,
-        }
-
-    def trust(self, wanted: _model.Trust) -> Optional[_plan.CertificateStep]:
-        content = _bundle(self._store, wanted)
-        digest = hashlib.sha256(content.encode()).hexdigest() if content else None
-        return _plan.plan_trust(wanted, self._file(wanted.path), digest)
-
-    def _facts(self, wanted: _model.Certificate, authorities: Iterable[x509.Certificate]) -> _plan.Facts:
-        found = self._certificates.get(wanted.path)
-        if found is None or found["key"] != wanted.key:
-            return _plan.Facts()
-        content = _x509.read_content(found["pem"] or "", authorities)
-        return _plan.Facts(
-            recorded=True,
-            content=content,
-            certificate=self._file(wanted.path),
-            key=self._file(wanted.key),
-            key_matches=found["key_matches"] and (content is None or content.public_key == found["public_key"]),
-        )
-
-    def _file(self, path: str) -> Optional[_plan.Attributes]:
-        state = self._files.get(path)
-        return _plan.Attributes(**{n: state[n] for n in ("digest", "mode", "owner", "group")}) if state else None
-
-
 def _refuse_outdated_files(store: _authority.AuthorityStore, task_vars: Mapping[str, Any], *, renew_only: bool) -> None:
     """The checks of the module authorities, which renew_certificates does not run. Only a restore may sign with older CAs, and it is no renewal."""
     host, topology = task_vars.get("inventory_hostname", ""), task_vars.get("cluster_topology") or {}
@@ -220,7 +159,7 @@ def _predicted(wanted: Wanted, store: _authority.AuthorityStore) -> dict[str, An
     bundles = [bundle for bundle in wanted.trust_with_steps() if all(store.exists(authority) for authority in bundle.authorities)]
     return {
         bundle.path: {
-            "digest": hashlib.sha256(_bundle(store, bundle).encode()).hexdigest(),
+            "digest": hashlib.sha256(_certificate_plan.bundle(store, bundle).encode()).hexdigest(),
             "mode": bundle.mode,
             "owner": bundle.owner,
             "group": bundle.group,
@@ -228,10 +167,6 @@ def _predicted(wanted: Wanted, store: _authority.AuthorityStore) -> dict[str, An
         }
         for bundle in bundles
     }
-
-
-def _bundle(store: _authority.AuthorityStore, trust: _model.Trust) -> str:
-    return "".join(store.chain(authority) if trust.chain else store.trusted(authority) for authority in trust.authorities)
 
 
 def _sign(store: _authority.AuthorityStore, certificate: _model.Certificate, request: Mapping[str, Any]) -> dict[str, Any]:

@@ -11,9 +11,11 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups, _host_action, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups, _host_action, _observation, _observation_options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide
 
 
@@ -45,6 +47,8 @@ class ActionModule(_host_action.HostAction):
         task_vars = task_vars or {}
         result: dict[str, Any] = super().run(tmp, task_vars)
         arguments = {**self._task.args}
+        if purpose := arguments.pop("purpose", None):
+            arguments = {**self._options_for(purpose, task_vars), **arguments}
         versions = arguments.pop("versions", None) or {}
         join_groups = boolean(arguments.pop("join_groups", True))
         sent_at = time.time()
@@ -62,3 +66,11 @@ class ActionModule(_host_action.HostAction):
             if join_groups:
                 result.update(_groups.add_to_groups(self, task_vars, groups(observation, versions=versions, kinds=kinds)))
         return _results.with_former_names("host_facts", result)
+
+    def _options_for(self, purpose: str, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        def setting(name: str) -> Any:
+            # Nothing can replace an extra variable, so it may be the text of a mapping.
+            expression = f"{{{{ {name}{' | quorate.kubernetes.as_mapping' * (name == 'node_packages')} }}}}"
+            return self._templar.template(_ansible.trusted(expression)) if name in task_vars else None
+
+        return dict(plain(_observation_options.PURPOSES[purpose](task_vars["cluster_topology"], task_vars["inventory_hostname"], setting)))

@@ -13,6 +13,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
+COMPARED = ("present", "initialized")
+"""The states that the facts of the hosts can show."""
+
 
 def together(before: _api.Result, now: _api.Result) -> _api.Result:
     """Merge the results of several executions. The last one says what is still waited for."""
@@ -36,7 +39,7 @@ def is_satisfied(arguments: Mapping[str, Any], observed: Mapping[str, Mapping[st
         observed: facts of the hosts, by the name of the node.
     """
     state = arguments.get("state", "present")
-    if state not in ("present", "initialized"):
+    if state not in COMPARED:
         return False
     nodes = {name: one["node"] for name, one in observed.items() if one.get("node")}
     wants = _node_plan.all_wanted(arguments)
@@ -57,7 +60,7 @@ class ActionModule(_api.ApiAction):
         result: dict[str, Any] = super().run(tmp, task_vars)
         arguments = self.public_arguments()
         try:
-            if is_satisfied(arguments, _observed(task_vars)):
+            if is_satisfied(arguments, _observed(task_vars, arguments)):
                 return {**result, **_node_plan.report([]), "waiting": [], "executions": 0}
             identity = self.identity(task_vars)
         except _node_plan.NodeError as error:
@@ -72,8 +75,12 @@ class ActionModule(_api.ApiAction):
         return _results.with_former_names("node", {**result, **done})
 
 
-def _observed(task_vars: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
-    """Facts of this run, by the name of the node."""
-    names = {host: entry["name"] for host, entry in ((task_vars.get("cluster_topology") or {}).get("hosts") or {}).items()}
+def _observed(task_vars: Mapping[str, Any], arguments: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
+    """Facts of this run about the nodes of the task, by the name of the node."""
+    if arguments.get("state", "present") not in COMPARED:
+        return {}
+    wanted = {*(want.name for want in _node_plan.all_wanted(arguments)), *(arguments.get("wait_ready") or ())}
+    hosts = (task_vars.get("cluster_topology") or {}).get("hosts") or {}
+    names = {host: entry["name"] for host, entry in hosts.items() if entry["name"] in wanted}
     observed = _observation.of_hosts(names, task_vars.get("hostvars") or {}, run=_observation.run_of(task_vars))
     return {names[host]: one for host, one in observed.items()}

@@ -38,10 +38,14 @@ def _findings(
     host, contents = topology["hosts"][name], observation.get("contents") or {}
     # A damaged file cannot be compared. It is replaced.
     present = _flannel.parse((contents.get(FLANNEL_NETWORK) or "").encode(), ignore_damaged=True)
+    fixed = topology["fixed_settings"]
+    if topology.get("is_new"):
+        # If a host belongs to a cluster, the CAs are lost, and the pod network with them. The module authorities reports that.
+        fixed, present = {name: value for name, value in fixed.items() if name != "cluster_pod_network"}, None
     errors = [
         *_identity.problems(host, observation, restores=restores),
         *_fitness.problems(observation, kinds=host["kinds"], **host["requirements"]),
-        *_fitness.setting_problems(topology["fixed_settings"], recorded=contents.get(SETTINGS) or ""),
+        *_fitness.setting_problems(fixed, recorded=contents.get(SETTINGS) or ""),
         *(_flannel.change_problems(network, present) if present else ()),
     ]
     return [*(Finding(text, stops=True) for text in errors), *_system_checks.findings(host, observation, api=topology["api"])]

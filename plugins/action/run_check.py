@@ -9,6 +9,7 @@ import dataclasses
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _host_plans, _observation, _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._rollout_plan import HostPlan
@@ -21,6 +22,8 @@ RESULTS = {
     _host_plans.NODE: ("node",),
 }
 """The registered result of each comparison, and the fields of a HostPlan that come from it."""
+
+SHOWN_ABSENT = 200
 
 NEEDS = {
     "etcd": "member of etcd",
@@ -97,6 +100,13 @@ class ActionModule(_decision.DecisionAction):
             return {"verified": []}
         if arguments["required"] and "changes" not in plan.decided:
             raise _decision.Refused(NO_PLAN)
+        left_out = _run_plan.left_out(task_vars)
+        changes = dataclasses.replace(plan.changes, verify=[name for name in plan.changes.verify if name not in left_out])
+        plan = dataclasses.replace(plan, changes=changes)
         if steps := missing(plan, task_vars["cluster_topology"], task_vars["hostvars"]):
             raise _decision.Refused(_verify.report(steps))
-        return {"verified": list(plan.changes.verify)}
+        # Ansible has dropped the hosts that were unreachable.
+        lost = set(task_vars["ansible_play_hosts_all"]).difference(task_vars["ansible_play_hosts"])
+        if absent := sorted({*left_out, *lost.intersection(plan.cluster.hosts)}):
+            self._display.display(f"The run has done its plan on all hosts but {show_hosts(absent, most=SHOWN_ABSENT)}.")
+        return {"verified": list(plan.changes.verify), "left_out": absent}

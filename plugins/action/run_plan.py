@@ -9,8 +9,10 @@ import dataclasses
 from collections.abc import Callable, Mapping
 from typing import Any, ClassVar
 
+from ansible.plugins.action import ActionBase
+
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _host_plans, _observation, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _alike, _decision, _host_plans, _observation, _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _identity
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
@@ -20,16 +22,17 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _de
 class Run:
     """What a run knows so far. Each public method returns the plan with one more part."""
 
-    def __init__(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, check_mode: bool) -> None:
+    def __init__(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, action: ActionBase) -> None:
+        self._action = action
         self._arguments = arguments
         self._task_vars = task_vars
-        self._check_mode = check_mode
+        self._check_mode = action._task.check_mode
         self._topology = task_vars["cluster_topology"]
         self._hostvars = task_vars["hostvars"]
 
     def cluster(self, _former: _model.Plan) -> _model.Plan:
         """A new plan. What was decided for an earlier topology does not count any more."""
-        return _model.Plan(cluster=_decide.cluster(self._topology, self._task_vars["groups"]))
+        return _model.Plan(cluster=_decide.cluster(self._topology, self._task_vars["groups"], leaves_out=self._arguments["leaves_out"]))
 
     def survey(self, plan: _model.Plan) -> _model.Plan:
         found = _observation.of_hosts(self._task_vars["ansible_play_hosts"], self._hostvars, run=self._topology["run"])
@@ -47,20 +50,26 @@ class Run:
             raise _decision.Refused("\n".join(["Nothing was changed.", *problems]))
         return found.addresses
 
+    def unchanged(self, plan: _model.Plan) -> _model.Plan:
+        candidates = set(plan.cluster.only_workers).difference(plan.survey.other_version)
+        workers = [name for name in plan.survey.nodes_to_compare if name in candidates]
+        found = _alike.unchanged(self._action, self._task_vars, hosts=workers)
+        return dataclasses.replace(plan, survey=_decide.without_unchanged(plan.survey, found))
+
     def programs(self, plan: _model.Plan) -> _model.Plan:
-        lacking = [name for name in plan.survey.hosts if self._result(name, _host_plans.PROGRAMS)["plan"]]
+        lacking = [name for name in plan.survey.to_compare if self._result(name, _host_plans.PROGRAMS)["plan"]]
         return dataclasses.replace(plan, programs=_decide.programs(lacking, in_use=bool(plan.survey.other_version)))
 
     def changes(self, plan: _model.Plan) -> _model.Plan:
         hosts_of = {
             "etcd": {_host_plans.ETCD: plan.cluster.etcd, _host_plans.OPTIONS: plan.survey.with_options},
             "control_plane": {_host_plans.CONTROL_PLANE: plan.cluster.masters},
-            "nodes": {_host_plans.NODE: plan.cluster.nodes},
+            "nodes": {_host_plans.NODE: plan.survey.nodes_to_compare},
             "reboot": {_host_plans.REBOOT: plan.cluster.hosts},
         }
         needed = {result: set(hosts) for subject in self._arguments["compared"] for result, hosts in hosts_of[subject].items()}
         plans, store_network = {}, []
-        for name in plan.survey.hosts:
+        for name in self._remaining(plan.survey.to_compare):
             variables = _ansible.raw_variables(self._hostvars, name)
             results = {result: plain(_host_plans.result(name, variables, result)) for result, hosts in needed.items() if name in hosts}
             observation = _observation.of_host(variables, run=self._topology["run"])
@@ -101,11 +110,15 @@ class Run:
         dead = [name for name, answer in answers.items() if answer.get("skipped") or answer.get("unreachable")]
         return dataclasses.replace(plan, removal=_model.Removal(reset=[name for name in answers if name not in dead], dead=dead))
 
+    def _remaining(self, hosts: _model.Hosts) -> list[str]:
+        left_out = set(_run_plan.left_out(self._task_vars))
+        return [name for name in hosts if name not in left_out]
+
     def _result(self, host: str, name: str) -> Mapping[str, Any]:
         return _host_plans.result(host, _ansible.raw_variables(self._hostvars, host), name)
 
     def _with_changes(self, plan: _model.Plan, changes: _model.Changes) -> _model.Plan:
-        hosts = {**dict.fromkeys(plan.programs.hosts, _rollout_plan.HostPlan()), **changes.hosts}
+        hosts = {**dict.fromkeys(self._remaining(plan.programs.hosts), _rollout_plan.HostPlan()), **changes.hosts}
         changes = dataclasses.replace(changes, hosts=hosts, verify=[] if self._check_mode else list(hosts))
         return dataclasses.replace(plan, changes=changes)
 
@@ -113,6 +126,7 @@ class Run:
 PARTS: Mapping[str, Callable[[Run, _model.Plan], _model.Plan]] = {
     "cluster": Run.cluster,
     "survey": Run.survey,
+    "unchanged": Run.unchanged,
     "programs": Run.programs,
     "changes": Run.changes,
     "order": Run.order,
@@ -141,18 +155,19 @@ class ActionModule(_decision.DecisionAction):
             },
         },
         "identify": {"type": "bool", "default": False},
+        "leaves_out": {"type": "bool", "default": False},
         "part": {"type": "str", "choices": list(PARTS), "required": True},
     }
 
     def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         part = arguments["part"]
-        plan = PARTS[part](Run(arguments, task_vars, check_mode=self._task.check_mode), _run_plan.current(task_vars))
+        plan = PARTS[part](Run(arguments, task_vars, action=self), _run_plan.current(task_vars))
         if part == "survey" and (found := plan.survey.found_addresses):
             shown = ", ".join(f"{host} {address}" for host, address in [*found.items()][:10])
             self._display.display(
                 f"Addresses found on the hosts: {shown}{', ...' * (len(found) > 10)}. To use another one, set node_address."
             )
         if part == "order":
-            for step in plan.order.steps:
-                self._display.display(step["text"])
+            for line in _decide.order_lines(plan.order.steps):
+                self._display.display(line)
         return {"run_plan": _run_plan.as_data(dataclasses.replace(plan, decided=[*plan.decided, part]))}

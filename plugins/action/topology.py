@@ -30,6 +30,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
     _inventory_sources,
     _pool_settings,
     _run_lock,
+    _scale_record,
     _setting_checks,
     _templates,
 )
@@ -101,7 +102,9 @@ class ActionModule(ActionBase):
         inventory, replacement_problems = _inventory_records.with_replacements(inventory, folder=folder, further=arguments["replaced"])
         inventory, expulsion_problems = _inventory_records.with_expulsions(inventory, folder=folder, further=arguments["expelled"])
         inventory, address_problems = _inventory_records.with_addresses(inventory, folder=folder, further=arguments["addresses"])
+        inventory, scale_problems = _scale_record.with_scale(inventory, _authority_check.store_of(settings, folder=folder))
         found += [
+            *scale_problems,
             *address_problems,
             *(_host_checks.unknown_addresses(inventory) if arguments["needs_addresses"] else ()),
             *replacement_problems,

@@ -70,6 +70,7 @@ class CallbackModule(CallbackBase):
         self._hosts_done = 0
         self._changes: list[_run_report.Change] = []
         self._failures: dict[str, _run_report.Failure] = {}
+        self._left_out: set[str] = set()
         self._over = threading.Event()
         # The thread shares only the lock of the display with Ansible. Ansible holds that lock when it forks, so no worker inherits it from the thread.
         threading.Thread(target=self._watch, args=(self._over,), daemon=True).start()
@@ -98,6 +99,8 @@ class CallbackModule(CallbackBase):
 
     def v2_runner_on_ok(self, result: Any) -> None:
         self._end(result)
+        if _ansible.task_of(result).action == "quorate.kubernetes.run_check":
+            self._left_out = set(_ansible.values_of(result).get("left_out") or ())
         if result.is_changed():
             self._changes += _run_report.changes(_ansible.host_of(result), result.task_name, _ansible.values_of(result))
 
@@ -121,6 +124,7 @@ class CallbackModule(CallbackBase):
             [failure for host, failure in self._failures.items() if host in stats.failures or host in stats.dark],
             seconds=time.monotonic() - self._began,
             check=bool(_ansible.command_line().get("check")),
+            finished=not stats.failures and self._left_out.issuperset(stats.dark),
         )
         self._display.banner("SUMMARY")
         for line in lines:

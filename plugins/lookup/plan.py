@@ -12,6 +12,7 @@ author: quorate.kubernetes contributors (@quorate)
 description:
   - The plays of the collection take their hosts and batches from the plan. M(quorate.kubernetes.run_plan) decides its parts.
   - A part that is not decided has no hosts. An unknown field is an error, also in a syntax check.
+  - The field C(left_out) has the workers that have failed so far, and that the run goes on without. No other list has them.
   - It is internal to the playbooks of the collection. C(plugins/plugin_utils/_run/_model.py) describes the fields.
 options:
   _terms:
@@ -59,6 +60,9 @@ class LookupModule(LookupBase):
 
     def run(self, terms: list[Any], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[Any]:
         self.set_options(direct=kwargs)
+        left_out = _run_plan.left_out(variables or {})
+        if terms == ["left_out"]:
+            return [left_out]
         value: Any = _run_plan.data(variables or {})
         if not value["decided"] and _ansible.command_line().get("start_at_task"):
             raise AnsibleLookupError(FROM_THE_BEGINNING)
@@ -67,4 +71,4 @@ class LookupModule(LookupBase):
             if not isinstance(value, Mapping) or name not in value:
                 raise AnsibleLookupError(f"The plan of the run has no field {'.'.join(path)}.")
             value = value[name]
-        return [value]
+        return [[one for one in value if one not in left_out] if left_out and isinstance(value, list) else value]

@@ -62,12 +62,12 @@ def show_name(name: str) -> str:
     return name if PLAIN.fullmatch(name) else show(name)
 
 
-def show_hosts(hosts: Iterable[str]) -> str:
+def show_hosts(hosts: Iterable[str], *, most: int = SHOWN_HOSTS) -> str:
     """Format a list of hosts: the first names, and the number of the others."""
     names = [show_name(name) for name in sorted(hosts)]
-    if len(names) <= SHOWN_HOSTS + 1:
+    if len(names) <= most + 1:
         return ", ".join(names)
-    return f"{', '.join(names[:SHOWN_HOSTS])} and {len(names) - SHOWN_HOSTS} more"
+    return f"{', '.join(names[:most])} and {len(names) - most} more"
 
 
 def merge(problems: Iterable[Problem], *, all_hosts: Collection[str]) -> list[dict[str, str]]:

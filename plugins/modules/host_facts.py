@@ -109,6 +109,11 @@ options:
     description:
       - Directory in which the etcd member saves snapshots by a timer. The module then returns the name of the newest one.
     type: path
+  purpose:
+    description:
+      - Derives the options that are not given from the fact C(cluster_topology), as the playbooks need them to change a cluster, or for its status.
+    type: str
+    choices: [changes, status]
   reboot:
     description:
       - Whether to find out if the host has to reboot. This takes some seconds on hosts with C(dnf).
@@ -301,6 +306,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "reboot": {"type": "bool", "default": False},
     # For the action plugin.
     "join_groups": {"type": "bool", "default": True},
+    "purpose": {"type": "str", "choices": ["changes", "status"]},
     "versions": {"type": "dict", "default": {}},
 }
 

@@ -189,6 +189,10 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+not_ready:
+  description: Why each node that was waited for is not ready, by its name.
+  returned: with O(state=present), if the host was contacted
+  type: dict
 nodes:
   description: Names of the nodes that were changed.
   returned: success
@@ -284,6 +288,9 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
 
 START_SECONDS = 60.0
 POLL_SECONDS = 0.25
+LONGEST_PAUSE = 5.0
+FEW = 3
+"""Up to so many nodes are read one by one, and more with a list."""
 
 
 class Nodes:
@@ -315,14 +322,20 @@ class Nodes:
     def present(self) -> dict[str, Any]:
         """Set labels, annotations and taints, and wait for the nodes."""
 
+        reasons: dict[str, str] = {}
+
         def pending() -> list[str]:
             nodes = self._live()
             self._apply(change for change in self._changes(nodes) if change.before is not None)
             missing = [want.name for want in self._wanted if want.name not in nodes]
             named = dict.fromkeys([*missing, *self._options["wait_ready"]])
-            return _node_plan.not_ready(named, nodes, version=self._options["wait_version"])
+            reasons.clear()
+            reasons.update(
+                {name: line for name in named for line in _node_plan.not_ready([name], nodes, version=self._options["wait_version"])}
+            )
+            return list(reasons.values())
 
-        return self._result(self._wait(pending))
+        return {**self._result(self._wait(pending)), "not_ready": reasons}
 
     def cordoned(self) -> dict[str, Any]:
         """Cordon the nodes."""
@@ -434,15 +447,23 @@ class Nodes:
         return chosen, decisions
 
     def _live(self) -> dict[str, dict[str, Any]]:
+        """The nodes of the task. If one is missing, all nodes, because the error names them."""
+        names = sorted({*(want.name for want in self._wanted), *self._options["wait_ready"]})
+        if len(names) <= FEW:
+            found = {name: node for name in names if (node := self._client.get(_client.NODES.path(name=name)))}
+            if len(found) == len(names) or self._options["state"] in ("present", "initialized", "absent"):
+                return found
         return {node["metadata"]["name"]: node for node in self._client.collection(_client.NODES.path())}
 
     def _wait(self, pending: Callable[[], list[str]]) -> list[str]:
         end = time.monotonic() + self._timeout
         while True:
+            began = time.monotonic()
             lines = pending()
             if not lines or time.monotonic() >= end:
                 return lines
-            time.sleep(POLL_SECONDS)
+            # A list of thousands of nodes must not keep the API server busy.
+            time.sleep(max(POLL_SECONDS, min(2 * (time.monotonic() - began), end - time.monotonic(), LONGEST_PAUSE)))
 
     def _result(self, waiting: list[str]) -> dict[str, Any]:
         return {**_node_plan.report(self._done), "waiting": waiting}

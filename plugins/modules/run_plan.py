@@ -69,11 +69,17 @@ options:
       - With O(part=survey), whether to check that no machine is another host of the inventory, and to find the addresses that the topology lacks.
     type: bool
     default: false
+  leaves_out:
+    description:
+      - Whether the run goes on without a few workers that fail. For O(part=cluster).
+    type: bool
+    default: false
   part:
     description:
       - The part to decide. V(cluster) begins a new plan. V(order) is printed too.
+      - V(unchanged) compares the workers that are alike, and takes those without changes out of the plays that compare hosts.
     type: str
-    choices: [cluster, survey, programs, changes, order, healing, replacement, removal]
+    choices: [cluster, survey, unchanged, programs, changes, order, healing, replacement, removal]
     required: true
 seealso:
   - module: quorate.kubernetes.run_check

@@ -149,6 +149,22 @@ topology:
       description: Whether C(cluster_cloud_provider) is V(external).
       returned: success
       type: bool
+    scale:
+      description: The C(size) that the settings are chosen for, the same C(without_pools), and the C(pod_network) that the cluster has by default.
+      returned: success
+      type: dict
+    by_size:
+      description: The settings that follow from the size, by the variable that overrides each.
+      returned: success
+      type: dict
+    room_for_nodes:
+      description: For how many nodes the pod network has a subnet. V(0) if the settings do not tell.
+      returned: success
+      type: int
+    is_new:
+      description: Whether the cluster has no keys yet.
+      returned: success
+      type: bool
     hooks:
       description: Path of the tasks file for each hook that C(cluster_hooks) sets.
       returned: success

@@ -125,7 +125,7 @@ def message(result: Mapping[str, Any]) -> str:
     return str((failed[0] if failed else result).get("msg") or result.get("censored") or "There is no message.")
 
 
-def summary(done: Iterable[Change], failures: Sequence[Failure], *, seconds: float, check: bool) -> list[str]:
+def summary(done: Iterable[Change], failures: Sequence[Failure], *, seconds: float, check: bool, finished: bool = False) -> list[str]:
     """The report at the end of a run.
 
     Args:
@@ -133,13 +133,14 @@ def summary(done: Iterable[Change], failures: Sequence[Failure], *, seconds: flo
         failures: the last failure of each failed host. The first one is reported in full.
         seconds: duration of the run.
         check: whether the run was in check mode.
+        finished: whether the run has done its plan on all other hosts.
     """
     lines = _describe_changes(done, would="would be " if check else "")
     took = duration(seconds)
     if failures:
         return [
-            *_describe_failures(failures, took=took),
-            *(["Planned changes until then:" if check else "Changes until then:", *lines] if lines else []),
+            *(_describe_left_out if finished else _describe_failures)(failures, took=took),
+            *([f"{'Planned changes' if check else 'Changes'}{'' if finished else ' until then'}:", *lines] if lines else []),
             "Next: remove the cause, then run the same command again.",
         ]
     if not lines:
@@ -162,6 +163,12 @@ def _describe_changes(done: Iterable[Change], *, would: str) -> list[str]:
     lines += [f"  {what} ({show_hosts(names)})" for (what, action), names in hosts.items() if not action]
     more = len(lines) - SHOWN_CHANGES
     return lines if more <= 1 else [*lines[:SHOWN_CHANGES], f"  and {more} more, see above"]
+
+
+def _describe_left_out(failures: Sequence[Failure], *, took: str) -> list[str]:
+    reasons = [f"  {one.host}: {one_line(one.message)}" for one in failures[:SHOWN_CHANGES]]
+    rest = [f"  and {show_hosts(one.host for one in failures[SHOWN_CHANGES:])}, see above"] if failures[SHOWN_CHANGES:] else []
+    return [f"The run took {took}, and has done its plan on all hosts but these:", *reasons, *rest]
 
 
 def _describe_failures(failures: Sequence[Failure], *, took: str) -> list[str]:

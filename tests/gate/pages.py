@@ -4,6 +4,7 @@
 - docs/reference/variables.md and versions.md: the whole page.
 - docs/reference/ports.md and files.md: the tables of ports, metrics and units, from the component table.
 - docs/reference/modules.md: the tables of modules, from their documentation.
+- docs/howto/large-clusters.md: the table of settings by size.
 - docs/security.md: the table of CIS checks, from tests/cluster/cis.py.
 """
 
@@ -19,6 +20,7 @@ import yaml
 
 # Only pytest makes ansible_collections importable, so import this by its path in the repository.
 from plugins.module_utils import _component_table
+from plugins.plugin_utils import _size_table
 from tests.cluster import cis
 
 HEADING = "## Variables"
@@ -160,6 +162,23 @@ def with_units(text: str) -> str:
     return with_table(text, UNITS, rows)
 
 
+SIZES = "| Variable | Key | By the number of nodes | Source |"
+LARGE = ROOT / "docs/howto/large-clusters.md"
+
+
+def with_sizes(text: str) -> str:
+    """Update the table of the settings that follow the size."""
+    above = dict(zip(_size_table.SIZES[1:], _size_table.SIZES))
+
+    def values(row: _size_table.Row) -> str:
+        return "; ".join(
+            f"{f'above {above[size]}: ' if size in above else ''}`{str(value).replace(chr(39), '')}`" for size, value in row.values.items()
+        )
+
+    rows = (f"| `{row.variable}` | {row.key and f'`{row.key}`'} | {values(row)} | {row.source} |" for row in _size_table.ROWS)
+    return with_table(text, SIZES, rows)
+
+
 MODULES = "| Module | What it does |"
 INTERNAL_MODULES = "| Internal module | Its step |"
 INTERNAL = "quorate.kubernetes._internal"
@@ -240,6 +259,7 @@ def generated() -> dict[Path, str]:
         REFERENCE / "ports.md": with_ports((REFERENCE / "ports.md").read_text(encoding="utf-8")),
         REFERENCE / "files.md": with_units((REFERENCE / "files.md").read_text(encoding="utf-8")),
         REFERENCE / "modules.md": with_modules((REFERENCE / "modules.md").read_text(encoding="utf-8"), modules),
+        LARGE: with_sizes(LARGE.read_text(encoding="utf-8")),
         SECURITY: with_checks(SECURITY.read_text(encoding="utf-8")),
     }
 

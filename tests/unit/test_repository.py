@@ -316,7 +316,19 @@ def test_actions_run_modules_through_one_class(path: Path) -> None:
 
 def test_no_module_of_ansible_brings_facts_from_a_host() -> None:
     """On a host they run through the action builtin. Only these files call them directly, on the control node."""
-    harmless = {"assert", "debug", "fail", "group_by", "meta", "set_fact", "import_role", "import_tasks", "include_role", "include_tasks"}
+    harmless = {
+        "add_host",
+        "assert",
+        "debug",
+        "fail",
+        "group_by",
+        "meta",
+        "set_fact",
+        "import_role",
+        "import_tasks",
+        "include_role",
+        "include_tasks",
+    }
     files = [*ROOT.glob("playbooks/**/*.yml"), *ROOT.glob("roles/*/tasks/*.yml")]
     direct = [path for path in files if set(re.findall(r"ansible\.builtin\.(\w+):", path.read_text(encoding="utf-8"))) - harmless]
     assert sorted(str(path.relative_to(ROOT)) for path in direct) == [

@@ -5,7 +5,7 @@
 cluster_version: "1.37.1"
 
 # These networks must not overlap with each other, with the network of the hosts, or with other networks that pods have to reach.
-cluster_pod_network: 10.244.0.0/16
+cluster_pod_network: 10.244.0.0/14
 cluster_service_network: 10.96.0.0/16
 
 # The address in the kubeconfig of users, if you have a DNS name or a load balancer for the masters. The default is the address of one master.

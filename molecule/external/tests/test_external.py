@@ -43,7 +43,7 @@ def test_flannel_can_read_its_network(etcdctl_as_flannel: Callable[..., subproce
     done = etcdctl_as_flannel("get", "--prefix", "--write-out=json", PREFIX)
     assert done.returncode == 0, done.stderr
     config = etcdctl_as_flannel("get", "--print-value-only", f"{PREFIX}config")
-    assert json.loads(config.stdout)["Network"] == "10.244.0.0/16"
+    assert json.loads(config.stdout)["Network"] == "10.244.0.0/14"
     # The configuration, and a lease for each node.
     assert len(json.loads(done.stdout)["kvs"]) == 1 + len(node_names)
 

@@ -24,7 +24,7 @@ def test_each_node_has_its_own_pod_network(
     leases = {name: dict(line.split("=", 1) for line in text.splitlines()) for name, text in texts.items()}
     networks = {name: ipaddress.IPv4Interface(lease["FLANNEL_SUBNET"]).network for name, lease in leases.items()}
     assert len(set(networks.values())) == len(node_names)
-    assert {name for name, network in networks.items() if not network.subnet_of(ipaddress.IPv4Network("10.244.0.0/16"))} == set()
+    assert {name for name, network in networks.items() if not network.subnet_of(ipaddress.IPv4Network("10.244.0.0/14"))} == set()
     pods = {pod.node: ipaddress.IPv4Address(pod.address) for pod in workload.pods()}
     assert {name for name in node_names if pods[name] not in networks[name]} == set()
     if all(variables[name].get("flannel_store", "kubernetes") == "kubernetes" for name in node_names):

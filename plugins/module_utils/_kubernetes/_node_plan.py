@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import collections
 import dataclasses
 import json
 import re
@@ -13,6 +14,7 @@ from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan, _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._object_text import yaml_lines
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 
 APPLIED = "quorate.io/applied"
 """Annotation with the keys that the collection has set, so that it can remove them later."""
@@ -22,6 +24,8 @@ CORDONED_BY = "quorate.io/cordoned-by"
 
 MANAGER = "quorate-node"
 """The field manager."""
+
+SHOWN_WAITING = 20
 
 EFFECTS = ("NoSchedule", "PreferNoSchedule", "NoExecute")
 _TAINT = re.compile(rf"(?P<key>[^=:\s]+)(=(?P<value>[^=:\s]*))?:(?P<effect>{'|'.join(EFFECTS)})\Z")
@@ -101,8 +105,7 @@ def all_wanted(parameters: Mapping[str, Any]) -> list[Wanted]:
     """All nodes in the options of a module: C(name) with its properties, and C(nodes). No node may be given twice."""
     entries = [parameters] if parameters.get("name") else []
     found = [wanted(entry) for entry in [*entries, *(parameters.get("nodes") or [])]]
-    names = [want.name for want in found]
-    twice = sorted({name for name in names if names.count(name) > 1})
+    twice = sorted(name for name, times in collections.Counter(want.name for want in found).items() if times > 1)
     if twice:
         raise NodeError(f"Named more than once: {', '.join(twice)}.")
     if not found and not (parameters.get("wait_ready") and parameters.get("state") in ("present", "uncordoned")):
@@ -126,7 +129,7 @@ def changes(state: str, wants: Iterable[Wanted], nodes: Mapping[str, Mapping[str
     wants = list(wants)
     missing = [want.name for want in wants if want.name not in nodes]
     if missing and state not in ("present", "absent", "initialized"):
-        raise NodeError(f"The cluster has no node {', '.join(missing)}. Its nodes are {', '.join(sorted(nodes)) or 'none'}.")
+        raise NodeError(f"The cluster has no node {', '.join(missing)}. Its nodes are {show_hosts(nodes) or 'none'}.")
     if state == "absent":
         return [Change(want.name, before=nodes[want.name]) for want in wants if want.name in nodes]
     found = []
@@ -179,7 +182,8 @@ def waiting_failed(state: str, lines: Sequence[str], *, seconds: float) -> str:
         )
     goal = "The nodes could not be drained" if state == "drained" else "The nodes are not ready"
     rest = " They stay as they are; remove the cause and run again."
-    return f"{goal} within {seconds:g} s: " + ". ".join(lines) + "." + rest
+    shown = [*lines[:SHOWN_WAITING], *([f"And {len(lines) - SHOWN_WAITING} more"] if lines[SHOWN_WAITING:] else [])]
+    return f"{goal} within {seconds:g} s: " + ". ".join(shown) + "." + rest
 
 
 # --- labels, annotations, taints ---------------------------------------------------------------------------------------

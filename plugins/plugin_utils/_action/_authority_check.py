@@ -10,13 +10,19 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
 
-def problems(settings: _setting_checks.Settings, *, folder: str) -> list[Problem]:
-    """CAs and keys that cannot be used, for example because the passphrase is wrong."""
+def store_of(settings: _setting_checks.Settings, *, folder: str) -> _authority.AuthorityStore | None:
+    """The CAs of the cluster. None if a mistake in the inventory hides where they are."""
     names = ("pki_directory", "pki_passphrase")
     host = next(iter(settings.values), "")
     own = settings.values.get(host, {})
-    if not folder or any(name in settings.given[host] and name not in own for name in names):
+    if not folder or any(name in settings.given.get(host, ()) and name not in own for name in names):
+        return None
+    return _authority.AuthorityStore(own.get("pki_directory") or f"{folder}/pki", own.get("pki_passphrase") or "")
+
+
+def problems(settings: _setting_checks.Settings, *, folder: str) -> list[Problem]:
+    """CAs and keys that cannot be used, for example because the passphrase is wrong."""
+    if (store := store_of(settings, folder=folder)) is None:
         return []
-    store = _authority.AuthorityStore(own.get("pki_directory") or f"{folder}/pki", own.get("pki_passphrase") or "")
     remedy = "Correct pki_passphrase or the file, or restore the folder from a backup"
     return [Problem(place=store.directory, what=what.rstrip("."), remedy=remedy) for what in store.problems()]

@@ -58,6 +58,17 @@ def _of_roles() -> dict[str, Any]:
     return {name: _trusted(value) for name, value in {**internal, **role_defaults()}.items()}
 
 
+def internal_names() -> frozenset[str]:
+    """The variables of the roles that are no settings."""
+    return frozenset(_of_roles()).difference(role_defaults())
+
+
+def task_arguments(path: str, module: str) -> dict[str, Any]:
+    """The arguments of a module of the collection in a tasks file below the folder roles, not yet evaluated."""
+    name = f"quorate.kubernetes.{module}"
+    return dict(_trusted(next(task[name] for task in _load(ROLES / path) if name in task)))
+
+
 def _trusted(value: Any) -> Any:
     if isinstance(value, dict):
         return {key: _trusted(item) for key, item in value.items()}

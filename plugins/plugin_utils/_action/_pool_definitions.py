@@ -19,10 +19,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
     _component_definitions,
     _expressions,
     _pool_settings,
+    _programs,
     _templates,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RunMemory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _host_files, _pool_secrets
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
@@ -106,8 +105,7 @@ class Definition:
             frozenset(kinds), self._topology["versions"], architecture, destination, value("artifacts_images") == "archives"
         )
         wanted = _plan.expand(packages, target)
-        memory = RunMemory(os.path.join(_ansible.setting("DEFAULT_LOCAL_TMP"), "quorate-artifacts"), host=HOST)
-        resolver = Resolver(settings, check=bool(self._action._task.check_mode), progress=self._action._display.display, memory=memory)
+        resolver = _programs.resolver(self._action, settings, host=HOST, check=bool(self._action._task.check_mode))
         files = []
         for pinned in resolver.resolve(wanted, everything=wanted, observed={}):
             one = pinned.artifact

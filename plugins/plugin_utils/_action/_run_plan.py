@@ -14,9 +14,11 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model
 
 VARIABLE = "__cluster_plan"
+FAILED = "workers_left_out"
+"""The group that roles/cluster/tasks/leave_out.yml adds hosts to."""
 
 
 def data(variables: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -24,6 +26,15 @@ def data(variables: Mapping[str, Any]) -> Mapping[str, Any]:
     hostvars = variables.get("hostvars")
     stored = _ansible.raw_variables(hostvars, "localhost").get(VARIABLE) if hostvars is not None else None
     return stored or as_data(_model.Plan())
+
+
+def left_out(variables: Mapping[str, Any]) -> list[str]:
+    """The workers that have failed so far, and that the run goes on without."""
+    failed = list((variables.get("groups") or {}).get(FAILED) or ())
+    if not failed:
+        return []
+    cluster = data(variables)["cluster"]
+    return _decide.left_out(failed, only_workers=set(cluster["only_workers"]), most=cluster["may_leave_out"])
 
 
 def current(variables: Mapping[str, Any]) -> _model.Plan:

@@ -79,6 +79,10 @@ class Templates:
         except AnsibleError:
             return False
 
+    def is_own(self, name: str) -> bool:
+        """Whether this is a template of the collection."""
+        return Path(self._path(name)).resolve().is_relative_to(ROLES.resolve())
+
     def _path(self, name: str) -> str:
         try:
             return str(self._action._find_needle("templates", name))

@@ -17,6 +17,7 @@ from collections.abc import Collection, Mapping
 from typing import Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 
 BOOTSTRAP, KEEP, JOIN, REFUSE = "bootstrap", "keep", "join", "refuse"
 NEW, EXISTING, JOINING, ABSENT = "new", "existing", "joining", "absent"
@@ -189,7 +190,7 @@ def _all_members_replaced(former: list[str], hosts: list[str]) -> str:
 
 def _all_data_lost(kubernetes_hosts: list[str], hosts: list[str]) -> str:
     return (
-        f"{', '.join(kubernetes_hosts)} {'belongs' if len(kubernetes_hosts) == 1 else 'belong'} to an existing cluster, but no etcd host of the inventory "
+        f"{show_hosts(kubernetes_hosts)} {'belongs' if len(kubernetes_hosts) == 1 else 'belong'} to an existing cluster, but no etcd host of the inventory "
         f"({', '.join(hosts)}) has its data: they would bootstrap a second cluster without its objects. If other hosts are the members, put them into "
         "the group etcd. If all data was lost, run the playbook restore with a snapshot. To start with an empty cluster, run the playbook reset for all hosts."
     )

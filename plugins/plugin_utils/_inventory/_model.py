@@ -12,7 +12,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import address_problem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion, _replacement
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion, _replacement, _scale
 
 GROUPS = ("masters", "workers", "etcd", "etcd_spares")
 # Groups that the playbook remove creates: hosts to remove completely, and hosts to remove only from etcd.
@@ -34,6 +34,8 @@ class Inventory:
         replacements: members of etcd that were replaced by spares.
         expulsions: expelled hosts, which API servers refuse.
         found_addresses: addresses that runs have found on hosts, because the inventory does not have them.
+        scale: what the cluster has been laid out for so far.
+        is_new: whether the cluster has no keys yet.
     """
 
     groups: Mapping[str, Sequence[str]]
@@ -44,6 +46,8 @@ class Inventory:
     expulsions: Sequence[_expulsion.Expulsion] = ()
     host_defaults: Mapping[str, Any] = dataclasses.field(default_factory=dict)
     found_addresses: Mapping[str, str] = dataclasses.field(default_factory=dict)
+    scale: _scale.Scale = dataclasses.field(default_factory=_scale.Scale)
+    is_new: bool = False
 
     def group(self, name: str) -> list[str]:
         return sorted(set(self.groups.get(name, ())))
@@ -60,6 +64,13 @@ class Inventory:
     @functools.cached_property
     def workers(self) -> list[str]:
         return self.staying("workers")
+
+    @functools.cached_property
+    def _workers(self) -> frozenset[str]:
+        return frozenset(self.workers)
+
+    def is_worker(self, host: str) -> bool:
+        return host in self._workers
 
     @functools.cached_property
     def nodes(self) -> list[str]:
@@ -130,9 +141,13 @@ class Inventory:
     def values(self, name: str, hosts: Optional[Iterable[str]] = None) -> dict[str, list[str]]:
         """All values of a variable, as JSON, each with its hosts. Without C(hosts) it looks at all hosts."""
         found: dict[str, list[str]] = {}
+        # Thousands of hosts share the value of their group.
+        texts: dict[int, str] = {}
         for host in self.hosts if hosts is None else hosts:
             value = self.of(host, name, self.defaults.get(name))
-            found.setdefault(json.dumps(value, sort_keys=True, default=str), []).append(host)
+            if id(value) not in texts:
+                texts[id(value)] = json.dumps(value, sort_keys=True, default=str)
+            found.setdefault(texts[id(value)], []).append(host)
         return found
 
     def setting(self, name: str) -> Any:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import ipaddress
 import json
+import re
 from collections.abc import Iterator
 from typing import Any
 
@@ -132,14 +133,19 @@ def _network_problems(inventory: Inventory) -> Iterator[Problem]:
     if services and services.num_addresses > LARGEST_SERVICE_NETWORK:
         yield _problem("cluster_service_network", reason=f"{services} is too large: API servers take a /12 at most")
     pods = found.get("cluster_pod_network")
-    if pods and _kubernetes_assigns_subnets(inventory):
-        nodes, room = len(inventory.nodes) + _pool_checks.maximum(inventory), 2 ** max(0, NODE_PREFIX - pods.prefixlen)
+    if subnets := _subnets(inventory):
+        nodes, (room, prefix) = len(inventory.nodes) + _pool_checks.maximum(inventory), subnets
+        smaller = (
+            "node-cidr-mask-size in masters_controller_manager_flags"
+            if inventory.flannel_store == KUBERNETES
+            else "SubnetLen in flannel_network"
+        )
         if nodes > room:
             yield _problem(
                 "cluster_pod_network",
-                reason=f"{pods} has room for {room} nodes, each of which gets a /{NODE_PREFIX} of it, but there are {nodes}"
+                reason=f"{pods} has room for {room} nodes, each of which gets a /{prefix} of it, but there are {nodes}"
                 + (" with the maximum of all pools" if nodes > len(inventory.nodes) else ""),
-                remedy="Choose a larger network, or smaller shares with node-cidr-mask-size in masters_controller_manager_flags",
+                remedy=f"Choose a larger network, or smaller shares with {smaller}",
             )
     if len(found) == 2 and found["cluster_pod_network"].overlaps(found["cluster_service_network"]):
         yield _problem(
@@ -176,17 +182,32 @@ def _firewall_problems(inventory: Inventory) -> Iterator[Problem]:
 def _flannel_problems(inventory: Inventory) -> Iterator[Problem]:
     stores = {host: str(inventory.option(host, "flannel_store")) for host in inventory.nodes}
     if len(set(stores.values())) > 1:
-        shown = "; ".join(f"{', '.join(host for host in stores if stores[host] == one)}: {one}" for one in sorted(set(stores.values())))
+        shown = "; ".join(f"{show_hosts(host for host in stores if stores[host] == one)}: {one}" for one in sorted(set(stores.values())))
         yield _problem("flannel_store", reason=f"is not the same for all nodes ({shown}), so they would not reach each other's pods")
 
 
-def _kubernetes_assigns_subnets(inventory: Inventory) -> bool:
-    """Whether the controller manager assigns a subnet of the default size to each node.
+def _subnets(inventory: Inventory) -> tuple[int, int] | None:
+    """How many subnets the pod network has for nodes, and their prefix. None if the settings do not tell."""
+    pods = network(inventory.setting("cluster_pod_network"))
+    if pods is None or not inventory.masters:
+        return None
+    if inventory.flannel_store == KUBERNETES:
+        flags = inventory.of(inventory.masters[0], "masters_controller_manager_flags", {})
+        prefix, unused = flags.get("node-cidr-mask-size-ipv4") or flags.get("node-cidr-mask-size") or NODE_PREFIX, 0
+    else:
+        given = inventory.of(inventory.nodes[0], "flannel_network", {})
+        if "SubnetMin" in given or "SubnetMax" in given:
+            return None
+        # flannel leaves the first subnet out.
+        prefix, unused = given.get("SubnetLen") or max(NODE_PREFIX, pods.prefixlen + 2), 1
+    if not re.fullmatch(r"[12]?[0-9]|30", str(prefix)) or (unused and int(prefix) < pods.prefixlen + 2):
+        return None
+    return 2 ** max(0, int(prefix) - pods.prefixlen) - unused, int(prefix)
 
-    With the store etcd, flannel assigns the subnets instead, and the preflight checks its settings.
-    """
-    flags = [inventory.of(host, "masters_controller_manager_flags", {}) for host in inventory.masters]
-    return inventory.flannel_store == KUBERNETES and not any("node-cidr-mask-size" in name for given in flags for name in given)
+
+def room_for_nodes(inventory: Inventory) -> int:
+    """For how many nodes the pod network has a subnet. 0 if the settings do not tell."""
+    return (_subnets(inventory) or (0, 0))[0]
 
 
 def _api_problems(inventory: Inventory) -> Iterator[Problem]:

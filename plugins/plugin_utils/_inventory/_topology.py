@@ -20,6 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import Pool
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _size_table
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _expulsion,
     _group_checks,
@@ -27,6 +28,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _label_checks,
     _pool_checks,
     _ports,
+    _scale,
     _setting_checks,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import KUBERNETES, Inventory
@@ -134,6 +136,10 @@ class Topology:
     has_cloud_provider: bool
     hooks: Mapping[str, str]
     pools: Mapping[str, Pool]
+    scale: _scale.Scale
+    by_size: Mapping[str, Any]
+    is_new: bool
+    room_for_nodes: int
     services: Mapping[str, str]
     api: Api
     hosts: Mapping[str, Host]
@@ -179,7 +185,13 @@ def topology(inventory: Inventory) -> Topology:
     masters, etcd = inventory.masters, inventory.etcd
     store = inventory.flannel_store
     unused_spares = set(inventory.etcd_spares).difference(masters, inventory.workers, etcd)
+    chosen = inventory.setting("cluster_size")
+    scale = _scale.grown(inventory.scale, nodes=len(inventory.nodes), in_pools=_pool_checks.maximum(inventory), chosen=chosen)
     return Topology(
+        scale=scale,
+        by_size=_size_table.settings(size=scale.size, without_pools=scale.without_pools, masters=len(masters)),
+        room_for_nodes=_setting_checks.room_for_nodes(inventory),
+        is_new=inventory.is_new,
         name=inventory.setting("cluster_name"),
         domain=inventory.setting("cluster_domain"),
         layout=STACKED if etcd == masters else EXTERNAL,
@@ -265,7 +277,7 @@ def _peer_url(inventory: Inventory, host: str) -> str:
 
 
 def _host(inventory: Inventory, host: str, *, programs: str) -> Host:
-    member, master, worker = host in inventory.etcd, host in inventory.masters, host in inventory.workers
+    member, master, worker = host in inventory.etcd, host in inventory.masters, inventory.is_worker(host)
     kinds = {
         "etcd": member,
         "etcd_spare": host in inventory.etcd_spares,

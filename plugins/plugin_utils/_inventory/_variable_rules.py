@@ -119,6 +119,7 @@ _PASSPHRASE = Rule("a text of at least 16 characters", lambda value: value == ""
 
 RULES: Mapping[str, Rule] = {
     "addons_coredns_replicas": _numbers("a number of pods", 1),
+    "cluster_size": _numbers("a number of nodes", 0),
     "addons_metrics_server_replicas": _numbers("a number of pods", 1),
     "addons_ready_timeout": _WAIT,
     "etcd_defragment_minimum": _BYTES,
@@ -148,6 +149,7 @@ RULES: Mapping[str, Rule] = {
     "masters_pod_security_exempt_namespaces": _texts("a name of a namespace", _NAMESPACE),
     "masters_ready_timeout": _WAIT,
     "masters_shutdown_delay": _texts("a duration, such as 3s or 1m30s,", _DURATION),
+    "node_answer_timeout": _numbers("a number of seconds", 1),
     "node_clock_skew": _numbers("a number of seconds", 0.1),
     "node_firewall_networks": Rule("an IPv4 network, such as 192.0.2.0/24,", lambda value: network(value) is not None),
     "node_free_space": _BYTES,

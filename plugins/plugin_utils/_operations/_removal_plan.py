@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import by_node_name, node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 
 
 @dataclasses.dataclass(frozen=True)
@@ -115,7 +116,7 @@ def _problems(request: Request, known: ClusterState, *, members: Sequence[str], 
     if unknown:
         yield (
             f"{', '.join(unknown)} {_is(unknown)} neither in the inventory, nor a member of etcd "
-            f"({', '.join(str(member['name']) for member in known.etcd)}), nor a node ({', '.join(sorted(nodes))}). Correct the name."
+            f"({', '.join(str(member['name']) for member in known.etcd)}), nor a node ({show_hosts(nodes)}). Correct the name."
         )
     peers = [
         _quorum.Peer(member["name"] or member["id"], learner=member["learner"], healthy=member["healthy"], cause=member["cause"])

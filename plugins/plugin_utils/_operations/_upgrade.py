@@ -14,6 +14,7 @@ from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.module_utils._version import Version
 
 PACKAGES = _component_table.package_of_component()
@@ -56,7 +57,7 @@ def other_minors(running: Mapping[str, Mapping[str, str]], *, kubernetes: str, e
         for name, version in versions.items():
             if name in wanted and _version.parse(version).minor_version != _version.parse(wanted[name]).minor_version:
                 found.setdefault(f"{name} {version} runs, {wanted[name]} is wanted", []).append(host)
-    return [f"{what} (on {', '.join(hosts)})." for what, hosts in sorted(found.items())]
+    return [f"{what} (on {show_hosts(hosts)})." for what, hosts in sorted(found.items())]
 
 
 def errors(problems: Sequence[str], minor_changes: Sequence[str], *, kubernetes: str, etcd: str) -> list[str]:
@@ -121,7 +122,7 @@ def problems(running: Mapping[str, Mapping[str, str]], *, kubernetes: str, etcd:
     older = sorted(host for host, version in servers.items() if host in absent and target.minors_ahead_of(version) > 0)
     if older and any("kubelet" in versions for host, versions in running.items() if host not in absent):
         found[f"kubelets {kubernetes} would be newer than API servers that this run leaves out: upgrade all masters first"] = older
-    return [f"{reason} (on {', '.join(hosts)})." for reason, hosts in found.items()]
+    return [f"{reason} (on {show_hosts(hosts)})." for reason, hosts in found.items()]
 
 
 def _broken_rules(versions: Mapping[str, Version], *, target: Version, etcd: Version) -> list[str]:

@@ -20,6 +20,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _key_encryption, _plan, _x509
 
@@ -286,7 +287,7 @@ def refuse_lost(
     unreachable = sorted(name for name, certificates in hosts.items() if certificates is None)
     if unreachable:
         raise _authority.AuthorityError(
-            f"{', '.join(missing)} would have to be made in {store.directory}, but {', '.join(unreachable)} were not reached, and they may hold "
+            f"{', '.join(missing)} would have to be made in {store.directory}, but {show_hosts(unreachable)} were not reached, and they may hold "
             "certificates of the lost ones. Reach all hosts, without --limit. For a new cluster take unreachable hosts out of the inventory."
         )
     observed = {name: certificates for name, certificates in hosts.items() if certificates}

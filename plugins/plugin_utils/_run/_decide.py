@@ -10,6 +10,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import RESTART, START, UNCHANGED, host_action
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._rollout_plan import HostPlan, RolloutStep
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._bootstrap_plan import BOOTSTRAP
@@ -19,12 +20,20 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations imp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _pool_secrets
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model
 
+SHOWN_STEPS = 50
+LEFT_OUT_SHARE = 10
+"""A run goes on without one in so many workers. If more fail, the cause is likely one that all have."""
+
 Topology = Mapping[str, Any]
 Observation = Mapping[str, Any]
 
 
-def cluster(topology: Topology, groups: Mapping[str, Sequence[str]]) -> _model.Cluster:
+def cluster(topology: Topology, groups: Mapping[str, Sequence[str]], *, leaves_out: bool = False) -> _model.Cluster:
+    needed = {*topology["masters"], *topology["etcd"], *topology["etcd_spares"]}
+    only_workers = [name for name in topology["nodes"] if name not in needed]
     return _model.Cluster(
+        only_workers=only_workers,
+        may_leave_out=len(only_workers) // LEFT_OUT_SHARE if leaves_out else 0,
         hosts=list(topology["in_use"]),
         etcd=list(topology["etcd"]),
         masters=list(topology["masters"]),
@@ -36,6 +45,11 @@ def cluster(topology: Topology, groups: Mapping[str, Sequence[str]]) -> _model.C
         cloud_masters=list(topology["masters"]) if topology["has_cloud_provider"] else [],
         cloud_nodes=list(topology["nodes"]) if topology["has_cloud_provider"] else [],
     )
+
+
+def left_out(failed: Sequence[str], *, only_workers: Collection[str], most: int) -> list[str]:
+    """The failed hosts that a run goes on without. None if there are too many."""
+    return [name for name in failed if name in only_workers] if len(failed) <= most else []
 
 
 def lacks_command(observation: Observation) -> bool:
@@ -70,6 +84,8 @@ def survey(topology: Topology, observations: Mapping[str, Observation], *, conne
     former_pools = sorted(recorded.difference(topology["pools"]))
     return _model.Survey(
         hosts=list(observations),
+        to_compare=list(observations),
+        nodes_to_compare=[name for name in topology["nodes"] if name in observations],
         masters=[name for name in topology["masters"] if name in observations or name in connected],
         etcd=list(dict.fromkeys([*with_quorum, *topology["etcd"]])),
         with_quorum=with_quorum,
@@ -81,6 +97,14 @@ def survey(topology: Topology, observations: Mapping[str, Observation], *, conne
         pool_master=masters[:1] if topology["pools"] and masters == list(topology["masters"]) else [],
         former_pools=former_pools,
         any_pool_master=sorted(masters, key=lambda name: not _serves_api(observations[name]))[:1] if recorded or topology["pools"] else [],
+    )
+
+
+def without_unchanged(found: _model.Survey, unchanged: Collection[str]) -> _model.Survey:
+    return dataclasses.replace(
+        found,
+        to_compare=[name for name in found.to_compare if name not in unchanged],
+        nodes_to_compare=[name for name in found.nodes_to_compare if name not in unchanged],
     )
 
 
@@ -151,6 +175,16 @@ def order(steps: Sequence[RolloutStep], *, nodes: Sequence[str], starts_masters:
         leading={step.host: list(step.actions) for step in steps if step.stage == _rollout_plan.RESTART_LEADING_CONTROLLERS},
         node_steps={step["host"]: step for step in data if step["stage"] in (_rollout_plan.RESTART_NODES, _rollout_plan.REBOOT_HOSTS)},
     )
+
+
+def order_lines(steps: Sequence[Mapping[str, Any]]) -> list[str]:
+    """The order for people. The steps of masters and members come first, so only those of workers are left out."""
+    if len(steps) <= SHOWN_STEPS + 1:
+        return [step["text"] for step in steps]
+    rest = (
+        f"And {len(steps) - SHOWN_STEPS} more, on {show_hosts({step['host'] for step in steps[SHOWN_STEPS:]})}. upgrade_plan_file gets all."
+    )
+    return [*(step["text"] for step in steps[:SHOWN_STEPS]), rest]
 
 
 def healing(

@@ -26,6 +26,8 @@ class Cluster:
     etcd: Hosts = ()
     masters: Hosts = ()
     nodes: Hosts = ()
+    only_workers: Hosts = ()  # no masters, members or spares
+    may_leave_out: int = 0  # so many of them may fail without stopping the run
     inventory: Hosts = ()  # also unused spares and replaced members
     leaving: Hosts = ()
     leaving_etcd: Hosts = ()  # only their member of etcd leaves
@@ -39,6 +41,8 @@ class Survey:
     """What follows from the observations of the hosts."""
 
     hosts: Hosts = ()  # observed
+    to_compare: Hosts = ()  # the observed ones, but for workers that are known to have no changes
+    nodes_to_compare: Hosts = ()
     masters: Hosts = ()  # reachable, also if the limit of the run leaves them out
     etcd: Hosts = ()  # all members, first those that answer through the quorum
     with_quorum: Hosts = ()

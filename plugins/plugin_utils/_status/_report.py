@@ -29,6 +29,7 @@ LABELS = {
 }
 """Names of categories for people, if they are not the same."""
 
+SHOWN_FINDINGS = 25
 NARROWEST_COLUMN = 14
 SERIOUSNESS = (HEALTHY, WARNING, BROKEN)
 ROLES = ("etcd", "master", "worker")
@@ -151,11 +152,13 @@ def lines(report: Mapping[str, Any]) -> list[tuple[str, str]]:
     found: Sequence[Mapping[str, Any]] = report["findings"]
     width = max([NARROWEST_COLUMN, *(len(label(one["category"])) + 2 for one in found)])
     shown = [(report["state"], "  ".join([report["state"].upper(), report["cluster"], ", ".join(report["versions"]) or "-", size(report)]))]
-    for one in found:
+    for one in found[:SHOWN_FINDINGS]:
         lasting = duration(report, one["since"])
         what = f"{one['what']} ({lasting})" if lasting else one["what"]
         shown.append((one["state"], f"{SYMBOLS[one['state']]} {label(one['category']):<{width}}{what}"))
         shown.append(("", f"  {'':<{width}}try: {one['command']}"))
+    if rest := found[SHOWN_FINDINGS:]:
+        shown.append((rest[0]["state"], f"{SYMBOLS[rest[0]['state']]} and {len(rest)} more, which status.html and status.json have"))
     if healthy := healthy_categories(report):
         shown.append((HEALTHY, f"{SYMBOLS[HEALTHY]} {healthy}"))
     return shown

@@ -23,6 +23,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
     HOSTS,
     INVENTORY,
     KEYS,
+    NETWORK,
     VERSIONS,
     WARNING,
     Finding,
@@ -33,10 +34,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
     ssh,
 )
 
+NEARLY_ALL = 0.8
+
 
 def findings(facts: Facts) -> Iterator[Finding]:
     """All findings of these categories. None of them has its cause in another one."""
-    for check in (_certificates_of_hosts, _authorities, _keys, _backups, _versions, _hosts, _inventory):
+    for check in (_certificates_of_hosts, _authorities, _keys, _backups, _versions, _hosts, _room, _inventory):
         yield from check(facts)
 
 
@@ -144,6 +147,13 @@ def _hosts(facts: Facts) -> Iterator[Finding]:
             yield Finding(WARNING, HOSTS, f"{what} {show_hosts(names)}", ssh(facts, names, command), tuple(names))
     if pending := tuple(name for name, host in observed.items() if host.reboot):
         yield Finding(WARNING, HOSTS, f"a reboot is pending on {show_hosts(pending)}", playbook(facts, "reboot"), pending)
+
+
+def _room(facts: Facts) -> Iterator[Finding]:
+    room, nodes = facts.topology.get("room_for_nodes"), len(facts.api.nodes)
+    if room and nodes >= room * NEARLY_ALL:
+        what = f"{nodes} nodes use the pod network {facts.topology['networks']['pods']}, which has room for {room} and cannot grow"
+        yield Finding(WARNING, NETWORK, what, "kubectl get nodes --output=custom-columns=NAME:.metadata.name,SUBNET:.spec.podCIDR")
 
 
 def _inventory(facts: Facts) -> Iterator[Finding]:

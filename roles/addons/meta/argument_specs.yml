@@ -20,6 +20,7 @@ argument_specs:
       addons_coredns_replicas:
         description:
           - Number of CoreDNS pods. They are spread over nodes and zones. Their disruption budget allows one to be unavailable.
+          - By default two, and more in large clusters. See docs/howto/large-clusters.md.
         type: int
       addons_coredns_image:
         description:

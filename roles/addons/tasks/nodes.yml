@@ -9,3 +9,12 @@
     wait_timeout: "{{ addons_ready_timeout }}"
   # The certificate of this task may change every node, so no worker gets it.
   delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(lookup('quorate.kubernetes.plan', 'survey.masters')) }}"
+  register: __addons_ready
+  failed_when: __addons_ready is failed and not __addons_goes_on
+
+- name: Leave out the workers that are not ready
+  ansible.builtin.add_host:
+    name: "{{ item }}"
+    groups: workers_left_out
+  loop: "{{ __addons_late if __addons_ready.not_ready | default({}) else [] }}"
+  changed_when: false

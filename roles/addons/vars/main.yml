@@ -5,6 +5,12 @@ __addons_image_source: >-
 # The nodes of this run, with the labels that a kubelet may not set itself, such as node-role.kubernetes.io/control-plane.
 __addons_nodes: "{{ ansible_play_hosts | map('extract', cluster_topology.hosts) | map('quorate.kubernetes.node_object') }}"
 
+# The hosts whose nodes have not become ready, and whether the run may go on without them.
+__addons_late: "{{ cluster_topology.hosts | dict2items | selectattr('value.name', 'in', __addons_ready.not_ready) | map(attribute='key') }}"
+__addons_goes_on: >-
+  {{ __addons_ready.not_ready | default({}) | length > 0 and __addons_late is subset(lookup('quorate.kubernetes.plan', 'cluster.only_workers'))
+  and (__addons_late + groups.get('workers_left_out', [])) | length <= lookup('quorate.kubernetes.plan', 'cluster.may_leave_out') | int }}
+
 # The templates of all enabled add-ons.
 __addons_templates: "{{ __addons_all | selectattr('enabled') | map(attribute='template') | list }}"
 __addons_all:

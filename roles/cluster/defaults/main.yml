@@ -15,8 +15,12 @@ cluster_version: 1.37.1
 cluster_versions: {}
 
 # Networks of pods and Services. They must not overlap with each other or with the addresses of the hosts.
+# If the inventory does not set the first, a new cluster gets 10.244.0.0/14.
 cluster_pod_network: 10.244.0.0/16
 cluster_service_network: 10.96.0.0/16
+
+# The number of nodes that the settings are chosen for. With 0 it is the largest that the inventory has had, with the maximum of its pools.
+cluster_size: 0
 
 # Port of each API server, and of the load balancer on each node.
 cluster_api_port: 6443

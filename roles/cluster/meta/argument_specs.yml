@@ -27,9 +27,17 @@ argument_specs:
         type: dict
         default: {}
       cluster_pod_network:
-        description: IPv4 network of the pods.
+        description:
+          - IPv4 network of the pods. Each node gets a /24 of it.
+          - Without this variable a new cluster gets 10.244.0.0/14, which has room for 1,024 nodes, unless that conflicts with the inventory.
         type: str
         default: 10.244.0.0/16
+      cluster_size:
+        description:
+          - The number of nodes that the settings are chosen for. See docs/howto/large-clusters.md.
+          - With V(0) it is the largest number that the inventory has had, with the maximum of its pools.
+        type: int
+        default: 0
       cluster_service_network:
         description: IPv4 network of the Services. The API has its first address, DNS its tenth.
         type: str

@@ -8,6 +8,7 @@
     drain: "{{ __plan_drains | default(omit) }}"
     healing: "{{ __cluster_healing | default(omit) }}"
     identify: "{{ __cluster_identify | default(omit) }}"
+    leaves_out: "{{ __cluster_leaves_out | default(omit) }}"
   # One plan for all hosts.
   run_once: true
   register: __cluster_decided

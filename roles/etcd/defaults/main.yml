@@ -6,7 +6,7 @@ etcd_data_directory: /var/lib/etcd
 etcd_log_directory: ""
 
 # Maximum size of the database, in bytes. etcd recommends at most 8 GiB.
-etcd_quota_bytes: 2147483648
+etcd_quota_bytes: "{{ cluster_topology.by_size.etcd_quota_bytes }}"
 
 # Flags of etcd, merged over those of the collection. Set one to null to remove it.
 etcd_flags: {}

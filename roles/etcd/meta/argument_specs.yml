@@ -29,8 +29,8 @@ argument_specs:
         description:
           - Maximum size of the database, in bytes. etcd recommends at most 8 GiB.
           - You can raise it while the database is full. The playbook maintain_etcd then disarms the alarm.
+          - By default 2 GiB, and more in large clusters. See docs/howto/large-clusters.md.
         type: int
-        default: 2147483648
       etcd_flags:
         description:
           - Flags of etcd by name, without dashes. They are merged over those of the collection.

@@ -27,5 +27,5 @@ argument_specs:
       load_balancer_check_interval:
         description:
           - Milliseconds between two health checks of an API server.
-          - By default V(1000), V(2000) with more than 200 nodes and V(5000) with more than 600, because every node checks.
+          - By default V(1000), and more in large clusters, because every node checks. See docs/howto/large-clusters.md.
         type: int

@@ -46,7 +46,7 @@ masters_pool_approver_unit_template: pool-approver.service.j2
 
 # How long an API server still serves requests while it shuts down. Every load balancer has to notice it in this time, so it is longer than
 # load_balancer_check_interval.
-masters_shutdown_delay: "{{ '3s' if cluster_topology.nodes | length <= 200 else '5s' if cluster_topology.nodes | length <= 600 else '10s' }}"
+masters_shutdown_delay: "{{ cluster_topology.by_size.masters_shutdown_delay }}"
 
 # Seconds to wait for each program to become ready.
 masters_ready_timeout: 90

@@ -121,7 +121,7 @@ argument_specs:
       masters_shutdown_delay:
         description:
           - How long an API server still serves requests while it shuts down. Every load balancer has to notice it in this time.
-          - It has to be longer than C(load_balancer_check_interval). By default V(3s), and more with more than 200 nodes.
+          - It has to be longer than C(load_balancer_check_interval). By default V(3s), and more in large clusters.
         type: str
       masters_ready_timeout:
         description:

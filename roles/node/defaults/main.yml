@@ -50,6 +50,9 @@ node_unit_templates: {}
 # How far a host's clock may differ from the control node's, in seconds.
 node_clock_skew: 5
 
+# Seconds after which a run goes on without a host that does not report its state.
+node_answer_timeout: 300
+
 # Free space that a new host needs in /var/lib and /opt, in bytes.
 node_free_space: 4294967296
 

@@ -101,6 +101,11 @@ argument_specs:
           - Maximum difference between the clocks of a host and the control node, in seconds.
         type: float
         default: 5
+      node_answer_timeout:
+        description:
+          - Seconds after which a run goes on without a host that does not report its state.
+        type: int
+        default: 300
       node_free_space:
         description:
           - Free space that a new host needs in C(/var/lib) and C(/opt), in bytes.

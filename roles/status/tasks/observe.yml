@@ -2,14 +2,7 @@
 # Unreachable hosts are part of the report, so no task here may stop the run.
 - name: Observe the host
   quorate.kubernetes.host_facts:
-    reboot: true
-    probe_network: true
-    node:
-      name: "{{ cluster_topology.hosts[inventory_hostname].name }}"
-      server: "{{ cluster_topology.api.local if inventory_hostname in cluster_topology.nodes else '' }}"
-    etcd_directory: "{{ (etcd_data_directory | default('/var/lib/etcd')) if inventory_hostname in cluster_topology.etcd else omit }}"
-    etcd_log_directory: "{{ etcd_log_directory ~ '/wal' if etcd_log_directory | default('') else omit }}"
-    etcd_snapshot_directory: "{{ etcd_snapshot_directory | default('/var/lib/quorate/snapshots') }}"
+    purpose: status
     join_groups: false
   ignore_unreachable: true
   # The report lists the failure.

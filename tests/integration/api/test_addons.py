@@ -20,6 +20,7 @@ TOPOLOGY: dict[str, Any] = {
     "domain": "cluster.local",
     "flannel_store": "kubernetes",
     "has_cloud_provider": False,
+    "by_size": {"addons_coredns_replicas": 2},
     "pools": {},
     "versions": {"coredns": "1.15.0"},
     "images": {"coredns": {"registry": COREDNS}},

@@ -31,6 +31,7 @@ def templar(*, masters: int = 3, **settings: Any) -> Templar:
         **load("addons/vars/main.yml"),
         "cluster_topology": {
             "has_cloud_provider": False,
+            "by_size": {"addons_coredns_replicas": 2},
             "pools": {},
             "masters": [f"m{number}" for number in range(masters)],
             "images": {name: image.references(_version.NEWEST.packages[name]) for name, image in _version.IMAGES.items()},

@@ -74,7 +74,7 @@ __masters_kubernetes_components:
         mode: "0600"
         owner: kube-scheduler
       - path: /etc/kubernetes/kube-scheduler/config.yaml
-        content: "{{ __masters_scheduler_config | quorate.kubernetes.merge_settings(masters_scheduler_config) | to_nice_yaml(indent=2) }}"
+        content: "{{ __masters_scheduler_settings | to_nice_yaml(indent=2) }}"
         mode: "0600"
         owner: kube-scheduler
     watch:

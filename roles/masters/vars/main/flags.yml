@@ -95,6 +95,9 @@ __masters_scheduler_flags:
   tls-cert-file: /etc/kubernetes/kube-scheduler/serving.crt
   tls-private-key-file: /etc/kubernetes/kube-scheduler/serving.key
 
+__masters_scheduler_settings: >-
+  {{ __masters_scheduler_config | quorate.kubernetes.merge_settings(cluster_topology.by_size.masters_scheduler_config, masters_scheduler_config) }}
+
 __masters_scheduler_config:
   apiVersion: kubescheduler.config.k8s.io/v1
   kind: KubeSchedulerConfiguration

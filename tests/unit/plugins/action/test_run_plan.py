@@ -17,6 +17,7 @@ TOPOLOGY = {
     "etcd": ["m1"],
     "masters": ["m1"],
     "nodes": ["m1", "w1"],
+    "etcd_spares": [],
     "hooks": {},
     "has_cloud_provider": False,
     "pools": {},
@@ -40,6 +41,7 @@ class Run:
     def call(self, action, **arguments):
         task = mock.MagicMock(check_mode=self.check_mode, async_val=0, diff=False, args=arguments)
         variables = {"cluster_topology": TOPOLOGY, "hostvars": self.hosts, "groups": {}, "ansible_play_hosts": ["m1", "w1"]}
+        variables["ansible_play_hosts_all"] = variables["ansible_play_hosts"]
         return action.ActionModule(task, mock.MagicMock(), mock.MagicMock(), None, None, None).run(None, variables)
 
     def plan(self):

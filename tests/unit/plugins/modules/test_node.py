@@ -37,8 +37,10 @@ class FakeClient:
         self._conflict = True
         self.patches: list[Mapping[str, Any]] = []
 
-    def collection(self, _path: str) -> list[dict[str, Any]]:
-        return [self._node]
+    def get(self, path: str) -> dict[str, Any]:
+        """One node is read by its name. A list of thousands would take megabytes."""
+        assert path == "/api/v1/nodes/w1"
+        return self._node
 
     def merge(self, _path: str, patch: Mapping[str, Any], *, manager: str) -> dict[str, Any]:
         assert manager

@@ -17,6 +17,7 @@ DEFAULTS: dict[str, Any] = {
     "cluster_domain": "cluster.local",
     "cluster_version": "1.37.1",
     "cluster_hooks": {},
+    "cluster_size": 0,
     "cluster_versions": {},
     "cluster_pod_network": "10.244.0.0/16",
     "cluster_service_network": "10.96.0.0/16",
@@ -381,3 +382,18 @@ def test_moved_ports_are_not_checked() -> None:
 def test_domain_as_the_name_of_the_cluster_leads_to_its_variable():
     [problem] = _topology.problems(inventory(cluster_name="cluster.local"))
     assert "cluster_domain" in problem.remedy
+
+
+@pytest.mark.parametrize(
+    ("settings", "room"),
+    [
+        ({}, 256),
+        ({"masters_controller_manager_flags": {"node-cidr-mask-size": "26"}}, 1024),
+        ({"flannel_store": "etcd"}, 255),
+        ({"flannel_store": "etcd", "flannel_network": {"SubnetLen": 25}}, 511),
+        ({"flannel_store": "etcd", "flannel_network": {"SubnetMin": "10.244.9.0"}}, 0),
+    ],
+    ids=str,
+)
+def test_room_of_the_pod_network(settings, room):
+    assert _topology.topology(inventory(**settings)).room_for_nodes == room

@@ -45,6 +45,8 @@ def test_survey():
         "w1": {"components": {}, "etcd": {"quorum": True}, "reboot": {"planned": True}, "unmanaged_services": ["firewalld"]},
     }
     assert filled(_decide.survey(TOPOLOGY, {name: {**observations.ordinary(), **one} for name, one in observed.items()})) == {
+        "to_compare": ["e1", "m2", "w1"],
+        "nodes_to_compare": ["m2", "w1"],
         "masters": ["m2"],
         "etcd": ["m2", "e1", "m1"],
         "with_quorum": ["m2"],
@@ -111,3 +113,14 @@ def test_replacement(control_planes, resumes, restarted):
     replacement = _decide.replacement(topology, control_planes, voters=["m1", "s2"], resumes=resumes)
     assert (replacement.spares, replacement.masters) == (["s1"], restarted)
     assert list(_decide.replacement_changes(replacement).hosts) == ["s1", *restarted]
+
+
+@pytest.mark.parametrize(("failed", "left_out"), [(["w1"], ["w1"]), (["m1", "w1"], ["w1"]), (["w1", "w2", "w3"], [])])
+def test_only_a_few_workers_are_left_out(failed, left_out):
+    assert _decide.left_out(failed, only_workers={"w1", "w2", "w3"}, most=2) == left_out
+
+
+def test_long_order_is_shortened():
+    lines = _decide.order_lines([{"host": f"w{number:04}", "text": str(number)} for number in range(2000)])
+    assert lines[:-1] == [str(number) for number in range(50)]
+    assert "1950 more, on w0050" in lines[-1]

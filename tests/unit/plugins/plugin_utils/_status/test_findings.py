@@ -355,3 +355,9 @@ def subnets(**silent: str) -> dict[str, Any]:
 )
 def test_drift_and_the_network_of_pods(changes: dict[str, Any], expected: list[str]) -> None:
     assert shown(changes) == expected
+
+
+@pytest.mark.parametrize(("room", "warns"), [(8, False), (7, True), (0, False)])
+def test_pod_network_that_fills_up(room: int, warns: bool) -> None:
+    found = shown({"wanted": {"room_for_nodes": room, "networks": {"pods": "10.244.0.0/21"}}})
+    assert found == [f"w network: 6 nodes use the pod network 10.244.0.0/21, which has room for {room} and cannot grow"] * warns

@@ -1,0 +1,23 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action plugin of the module left_out. No host is contacted."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, ClassVar
+
+from ansible.errors import AnsibleConnectionFailure
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+
+
+class ActionModule(_decision.DecisionAction):
+    """Make the host unreachable."""
+
+    ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {"reason": {"type": "str", "required": True}}
+
+    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the interface
+        raise AnsibleConnectionFailure(f"Left out: {one_line(arguments['reason'])}")

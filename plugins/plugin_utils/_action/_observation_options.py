@@ -1,0 +1,66 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: what the playbooks ask a host for, as options of the module host_facts.
+
+This is the one task that each host has in each run. Expressions in its arguments would cost the control node half as much again.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Mapping
+from typing import Any
+
+COMMANDS = ("conntrack", "haproxy", "ipset", "iptables", "mount", "nft", "openssl")
+CONTENTS = (
+    "/etc/etcd/bootstrap.env",
+    "/etc/kubernetes/cluster.json",
+    "/etc/kubernetes/kube-apiserver/authorization.yaml",
+    "/etc/kubernetes/flanneld/net-conf.json",
+    "/etc/kubernetes/pool-approver/pools.json",
+    "/etc/firewalld/zones/trusted.xml",
+    "/etc/ufw/user.rules",
+    "/sys/fs/selinux/enforce",
+)
+
+Setting = Callable[[str], Any]
+"""The value of a variable of the host; None if the inventory does not set it."""
+
+
+def for_status(topology: Mapping[str, Any], name: str, setting: Setting) -> dict[str, Any]:
+    snapshots = setting("etcd_snapshot_directory") or "/var/lib/quorate/snapshots"
+    return {**_node_and_member(topology, name, setting), "etcd_snapshot_directory": snapshots, "probe_network": True, "reboot": True}
+
+
+def for_changes(topology: Mapping[str, Any], name: str, setting: Setting) -> dict[str, Any]:
+    host = topology["hosts"][name]
+    logs = setting("etcd_log_directory") or f"{_data_directory(setting)}/member"
+    return {
+        **_node_and_member(topology, name, setting),
+        **({"objects_server": f"https://127.0.0.1:{topology['api']['port']}"} if "master" in host["kinds"] else {}),
+        "commands": list(dict.fromkeys([*COMMANDS, *(setting("node_packages") or ())])),
+        "contents": CONTENTS,
+        "features": host["requirements"]["features"],
+        "modules": host["expects"]["modules"],
+        # A member without a write-ahead log has no data, even if etcd has created other files there.
+        "probes": [f"{logs}/wal", "/etc/NetworkManager", "/etc/redhat-release"],
+        "programs_directory": os.path.dirname(os.path.dirname(topology["binaries"]["kubernetes"])),
+        "services": [*topology["components"], "firewalld"],
+    }
+
+
+def _node_and_member(topology: Mapping[str, Any], name: str, setting: Setting) -> dict[str, Any]:
+    host, logs = topology["hosts"][name], setting("etcd_log_directory")
+    return {
+        "node": {"name": host["name"], "server": topology["api"]["local"] if "node" in host["kinds"] else ""},
+        **({"etcd_directory": _data_directory(setting)} if "etcd" in host["kinds"] else {}),
+        **({"etcd_log_directory": f"{logs}/wal"} if logs else {}),
+    }
+
+
+def _data_directory(setting: Setting) -> str:
+    return str(setting("etcd_data_directory") or "/var/lib/etcd")
+
+
+PURPOSES = {"changes": for_changes, "status": for_status}

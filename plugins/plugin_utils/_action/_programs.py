@@ -1,0 +1,43 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: finds the programs of a host. C(settings) are the arguments of the module artifacts."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping
+from typing import Any
+
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RunMemory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver
+
+
+def expand(settings: Mapping[str, Any], observation: Mapping[str, Any]) -> tuple[tuple[_plan.Artifact, ...], tuple[_plan.Artifact, ...]]:
+    """The files that a host needs, and all files of their packages."""
+    architecture = settings["architecture"] or (observation.get("platform") or {}).get("architecture") or ""
+
+    def target(kinds: frozenset[str] | None) -> _plan.Target:
+        return _plan.Target(
+            kinds=kinds,
+            versions=settings["versions"],
+            architecture=architecture,
+            destination=settings["destination"],
+            images=settings["images"],
+        )
+
+    packages = settings["packages"]
+    wanted = _plan.expand(packages, target(frozenset(settings["kinds"])))
+    # Only for packages that this host needs, because only these must have a version.
+    needed = {artifact.package for artifact in wanted}
+    return wanted, _plan.expand({name: package for name, package in packages.items() if name in needed}, target(None))
+
+
+def resolver(action: ActionBase, settings: Mapping[str, Any], *, host: str, check: bool) -> Resolver:
+    # Ansible creates this directory for each run, and deletes it at the end.
+    memory = RunMemory(os.path.join(_ansible.setting("DEFAULT_LOCAL_TMP"), "quorate-artifacts"), host=host)
+    return Resolver(settings, check=check, progress=action._display.display, memory=memory)

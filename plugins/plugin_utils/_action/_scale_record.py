@@ -1,0 +1,66 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: reads and writes the record of what a cluster is laid out for."""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks, _record, _scale, _topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+
+VARIABLE = "cluster_pod_network"
+
+
+def with_scale(inventory: Inventory, store: _authority.AuthorityStore | None) -> tuple[Inventory, list[Problem]]:
+    """Add the record to the inventory, and the default of the pod network that follows from it."""
+    if store is None:
+        return inventory, []
+    try:
+        recorded = _read(store)
+    except (_local.LocalError, _record.RecordError) as error:
+        remedy = f"Restore it from a backup. Or delete it, and set {VARIABLE} to the network that the cluster has"
+        return inventory, [Problem(place=store.directory, what=str(error).rstrip("."), remedy=remedy)]
+    inventory = dataclasses.replace(inventory, scale=recorded, is_new=not os.path.exists(store.path(_authority.SIGNING_KEY)))
+    if recorded.pod_network:
+        return _with_network(inventory, recorded.pod_network), []
+    if not inventory.is_new or any(VARIABLE in own for own in inventory.variables.values()):
+        return inventory, []
+    # An inventory whose hosts or Services lie in the wider network keeps working.
+    return min(_with_network(inventory, _scale.WIDE_POD_NETWORK), inventory, key=_count_problems), []
+
+
+def record(store: _authority.AuthorityStore, topology: Mapping[str, Any], *, apply: bool) -> list[str]:
+    """Write the scale of a topology. Return the changes."""
+    former = _read(store)
+    now = _scale.Scale(**topology["scale"]) if "scale" in topology else former
+    if apply and now != former:
+        try:
+            _local.make_private_directory(store.directory)
+            _local.write_private(store.path(_scale.FILE), _scale.render(now))
+        except _local.LocalError:
+            # A read-only folder has to keep working. Its size then follows the inventory in both directions.
+            if now.pod_network == former.pod_network:
+                return []
+            raise
+    return _scale.steps(former, now)
+
+
+def _read(store: _authority.AuthorityStore) -> _scale.Scale:
+    return _scale.parse(_local.read(store.path(_scale.FILE)))
+
+
+def _with_network(inventory: Inventory, pods: str) -> Inventory:
+    scale = dataclasses.replace(inventory.scale, pod_network=pods)
+    return dataclasses.replace(inventory, scale=scale, defaults={**inventory.defaults, VARIABLE: pods})
+
+
+def _count_problems(inventory: Inventory) -> int:
+    return len([*_topology.problems(inventory), *_flag_checks.problems(inventory)])

@@ -1,0 +1,68 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: what a cluster is laid out for, and the record of it.
+
+The record is in the folder of the CAs, because no run can change a cluster without that folder.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import network
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _size_table
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._record import RecordError
+
+FILE = "scale.json"
+
+WIDE_POD_NETWORK = "10.244.0.0/14"
+"""The default of new clusters. It has room for 1,024 nodes, and contains the default of the others."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Scale:
+    """The defaults are those of a cluster without a record.
+
+    Attributes:
+        size: the largest size that the cluster has had. It does not shrink by itself, because the data of etcd may exceed a lower quota.
+        without_pools: likewise, for the nodes of the inventory alone.
+        pod_network: the default of cluster_pod_network that the cluster was built with; empty for that of the role.
+    """
+
+    size: int = _size_table.SIZES[0]
+    without_pools: int = _size_table.SIZES[0]
+    pod_network: str = ""
+
+
+def grown(former: Scale, *, nodes: int, in_pools: int, chosen: int) -> Scale:
+    """The scale for these numbers of nodes. C(chosen) is cluster_size."""
+    size = _size_table.size_of(chosen or max(former.size, nodes + in_pools))
+    return dataclasses.replace(former, size=size, without_pools=min(size, _size_table.size_of(max(former.without_pools, nodes))))
+
+
+def parse(content: bytes | None) -> Scale:
+    if content is None:
+        return Scale()
+    try:
+        values = json.loads(content)
+        found = Scale(**{field.name: values[field.name] for field in dataclasses.fields(Scale)})
+        if {found.size, found.without_pools} <= set(_size_table.SIZES) and (found.pod_network == "" or network(found.pod_network)):
+            return found
+    except (KeyError, TypeError, ValueError):
+        pass
+    raise RecordError(f"{FILE} is damaged")
+
+
+def render(scale: Scale) -> bytes:
+    return f"{json.dumps(dataclasses.asdict(scale), indent=2)}\n".encode()
+
+
+def steps(former: Scale, now: Scale) -> list[str]:
+    """What the record gains, for people."""
+    sizes = (now.size, now.without_pools) != (former.size, former.without_pools)
+    return [
+        *([f"record the pod network {now.pod_network} in {FILE}"] if now.pod_network != former.pod_network else []),
+        *([f"record in {FILE} that the settings are those for up to {now.size} nodes"] if sizes else []),
+    ]
