@@ -15,7 +15,7 @@ from . import image, inventory, paths, platform, runtimes, setup
 from .binaries import Builder
 from .podman import Lab, parallel
 from .process import LabError, locked, print_status
-from .versions import ONLY_FOR_TESTS, PACKAGES, packages_to_build
+from .versions import ON_REQUEST, ONLY_FOR_TESTS, PACKAGES, packages_to_build
 
 
 def parser() -> argparse.ArgumentParser:
@@ -74,8 +74,9 @@ def run_command(options: argparse.Namespace) -> None:
         if options.command == "lock":
             Builder(cache).write_locks(packages)
         else:
-            if not (options.tests or options.only):
-                packages = [item for item in packages if item[0] not in ONLY_FOR_TESTS or requested[item[0]]]
+            if not options.only:
+                unwanted = (*ON_REQUEST, *(() if options.tests else ONLY_FOR_TESTS))
+                packages = [item for item in packages if item[0] not in unwanted or requested[item[0]]]
             builder = Builder(cache, find_downloads=lambda _missing: {}) if options.build else Builder(cache)
             builder.ensure(packages, architectures=options.architecture or [platform.architecture()])
     elif options.command == "runtimes":

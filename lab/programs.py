@@ -192,6 +192,11 @@ def _cloud_controller(version: str) -> Recipe:
     )
 
 
+def _kwok(version: str) -> Recipe:
+    module = "sigs.k8s.io/kwok"
+    return Recipe(package="kwok", version=version, tools={"kwok": f"{module}/cmd/kwok"}, modules={module: f"v{version}"})
+
+
 def _default_recipe(package: str, version: str) -> Recipe:
     """Build instructions for all other packages. Their GitHub repository is a Go module with one program in its root directory."""
     artifact = _component_table.artifacts()[package]
@@ -212,6 +217,7 @@ _RECIPES = {
     "otelcol_contrib": _otelcol_contrib,
     "agnhost": _agnhost,
     "cloud_controller": _cloud_controller,
+    "kwok": _kwok,
 }
 GO_PACKAGES = tuple(name for name in PACKAGES if name != "pause")
 

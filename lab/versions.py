@@ -35,11 +35,14 @@ DEFAULT: Mapping[str, str] = {
     **OVERRIDES,
     "agnhost": "2.66.1",
     "cloud_controller": "0.37.1",  # that of k8s.io/cloud-provider
+    "kwok": "0.8.0",
 }
 
 PACKAGES = (*DEFAULT, *PER_MINOR_VERSION)
 # The lab has to build them, but its cluster does not need them. Official releases of metrics-server have no program.
 ONLY_FOR_TESTS = ("agnhost", "cloud_controller", "metrics_server", "otelcol_contrib")
+# Only the scenario large needs it, which builds it.
+ON_REQUEST = ("kwok",)
 
 # The release of Kubernetes whose sources agnhost is built from.
 IMAGES_FROM_KUBERNETES = "1.37.1"

@@ -189,4 +189,5 @@ def test_most_programs_of_the_tests_are_downloaded(architecture: str, monkeypatc
         ("metrics_server", "0.9.0"),
         ("agnhost", "2.66.1"),
         ("cloud_controller", "0.37.1"),
+        ("kwok", "0.8.0"),
     }

@@ -1,0 +1,175 @@
+"""A real control plane with many played nodes. Each test continues from the state that the previous one left."""
+
+from __future__ import annotations
+
+import collections
+import json
+import os
+import re
+import shutil
+import subprocess
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+import yaml
+
+from tests.bench.played.cluster import Cluster
+from tests.cluster.availability import assert_available
+from tests.cluster.hosts import run_command, run_parallel
+from tests.cluster.playbook import assert_ok, environment, run_playbook
+from tests.cluster.ssh import forward_port
+from tests.cluster.wait import wait_until
+
+NODES = int(os.environ.get("QUORATE_TEST_NODES", "500"))
+PODS_OF_A_NODE = 10
+PODS_OF_A_SET = 250
+MASTERS = ["m1", "m2", "m3"]
+PLAYED = {"quorate-test": "played"}
+SETS = "/apis/apps/v1/namespaces/default/replicasets"
+BUCKET = re.compile(r'(?m)^apiserver_request_sli_duration_seconds_bucket\{.*scope="(\w+)".*verb="(\w+)".*le="([^"]+)"\} (\S+)')
+
+
+def observe(inventory, folder) -> dict:
+    """The observation of each real host."""
+    save = {
+        "ansible.builtin.copy": {
+            "content": "{{ ansible_facts.host_observation | to_json }}",
+            "dest": f"{folder}/{{{{ inventory_hostname }}}}",
+        }
+    }
+    plays = [
+        {"import_playbook": "quorate.kubernetes.site"},
+        {"hosts": "all", "gather_facts": False, "tasks": [{**save, "delegate_to": "localhost"}]},
+    ]
+    (folder / "observe.yml").write_text(yaml.safe_dump(plays))
+    subprocess.run(["ansible-playbook", "-i", inventory, folder / "observe.yml"], env=environment(), check=True, stdin=subprocess.DEVNULL)
+    return {name: json.loads((folder / name).read_text()) for name in ("m1", "w2")}
+
+
+def essence(observation) -> dict:
+    """What a run plans from, without times, keys and what is random."""
+    random = {path for certificate, one in observation["certificates"].items() for path in (certificate, one["key"])}
+    return {
+        "artifacts": observation["artifacts"],
+        "certificates": {path: (one["key"], one["authority"]) for path, one in observation["certificates"].items()},
+        "components": {
+            name: {**one, "named_keys": None, "unit": {key: one["unit"][key] for key in ("active", "process", "inputs")}}
+            for name, one in observation["components"].items()
+        },
+        "files": {
+            path: (one["mode"], one["owner"], one["group"], path in random or one["digest"])
+            for path, one in observation["files"].items()
+            if one
+        },
+    }
+
+
+def test_played_host_of_the_benchmark_is_like_a_real_one(inventory, variables, addresses, tmp_path):
+    real = observe(inventory, tmp_path)
+    played = Cluster(tmp_path / "played", masters=0)
+    shutil.copytree(inventory / "pki", played.inventory / "pki", ignore=shutil.ignore_patterns(".cluster.json"))
+    connection = {name: value for name, value in played.variables.items() if name.startswith("ansible_")}
+    played.variables = {**{name: value for name, value in variables["m1"].items() if not name.startswith("ansible_")}, **connection}
+    for name, address in addresses.items():
+        played.add("masters" if name in MASTERS else "workers", name, address)
+    calls = played.playbook("site").ok().calls
+    for name, wanted in real.items():
+        found = played.host(name).host_facts(next(call[2] for call in calls if call[:2] == (name, "host_facts")))
+        found = found["ansible_facts"]["host_observation"]
+        assert essence(found) == essence(wanted)
+        # What Ansible pays for an observation depends on its size.
+        assert len(json.dumps(found)) / len(json.dumps(wanted)) == pytest.approx(1, abs=0.15)
+
+
+def test_programs_run_with_the_settings_for_the_size(api, hosts):
+    assert "--goaway-chance=0.001" in run_command(hosts["m1"], "ps -ww -o args -C kube-apiserver")
+    assert "--kube-api-qps=500" in run_command(hosts["m1"], "ps -ww -o args -C kube-controller-manager")
+    assert f"--quota-backend-bytes={8 * 2**30}" in run_command(hosts["m1"], "ps -ww -o args -C etcd")
+    assert api.get("/apis/apps/v1/namespaces/kube-system/deployments/coredns")["spec"]["replicas"] == 2
+
+
+@pytest.fixture(scope="module")
+def kwok(inventory, addresses, find_program, tmp_path_factory):
+    """It reaches the API through the load balancer of a worker, as nodes do."""
+    log = (tmp_path_factory.mktemp("kwok") / "log").open("w")
+    with log, forward_port(addresses["w2"], port=7443) as port:
+        flags = {
+            "config": Path(__file__).with_name("stages.yml"),
+            "kubeconfig": inventory / "admin.kubeconfig",
+            "master": f"https://127.0.0.1:{port}",
+            "manage-nodes-with-label-selector": "quorate-test=played",
+            "node-lease-duration-seconds": 40,
+        }
+        with subprocess.Popen(
+            [find_program("kwok", "kwok"), *(f"--{name}={value}" for name, value in flags.items())], stderr=log
+        ) as process:
+            yield
+            process.kill()
+
+
+def create(api, path, thing):
+    response = api.request(path, method="POST", body=thing, timeout=60)
+    assert response.status == 201, response.text
+
+
+def running(api) -> int:
+    return sum(one["status"].get("readyReplicas", 0) for one in api.get(SETS)["items"])
+
+
+def latencies(api, addresses) -> str:
+    """The upper bound of the 99th percentile since each API server has started, as the SLOs of Kubernetes define it."""
+    counts = collections.defaultdict(collections.Counter)
+    for name in MASTERS:
+        for scope, verb, bound, count in BUCKET.findall(
+            api.at_server(f"https://{addresses[name]}:6443", timeout=60).request("/metrics").text
+        ):
+            if verb not in ("WATCH", "CONNECT"):
+                kind = "lists" if verb == "LIST" and scope != "resource" else "reads" if verb in ("GET", "LIST") else "writes"
+                counts[kind][float(bound)] += float(count)
+    assert counts.keys() == {"lists", "reads", "writes"}
+    return ", ".join(
+        f"{min(bound for bound, count in buckets.items() if count >= 0.99 * max(buckets.values())):g} s of {max(buckets.values()):.0f} {kind}"
+        for kind, buckets in sorted(counts.items())
+    )
+
+
+@pytest.mark.usefixtures("kwok")
+def test_pods_run_on_played_nodes(api, addresses, report):
+    room = {"cpu": "8", "memory": "32Gi", "pods": "110"}
+    node = {"spec": {"taints": [{"key": "played", "effect": "NoSchedule"}]}, "status": {"allocatable": room, "capacity": room}}
+    run_parallel(lambda one: create(api, "/api/v1/nodes", {"metadata": {"name": f"played-{one}", "labels": PLAYED}, **node}), range(NODES))
+    began, pod = time.monotonic(), {"nodeSelector": PLAYED, "tolerations": [{"key": "played", "operator": "Exists"}]}
+    pod.update(containers=[{"name": "main", "image": "played"}], automountServiceAccountToken=False)
+    for number, first in enumerate(range(0, NODES * PODS_OF_A_NODE, PODS_OF_A_SET)):
+        labels, replicas = {"set": str(number)}, min(PODS_OF_A_SET, NODES * PODS_OF_A_NODE - first)
+        spec = {"replicas": replicas, "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": pod}}
+        create(api, SETS, {"metadata": {"name": f"played-{number}"}, "spec": spec})
+        wait_until("the pods", lambda wanted=first + replicas: running(api) == wanted, within=300, every=1)
+    report(f"{NODES} nodes, {running(api)} pods after {time.monotonic() - began:.0f} s. p99: {latencies(api, addresses)}")
+    nodes = api.get("/api/v1/nodes", query={"labelSelector": "quorate-test=played"})["items"]
+    assert len({one["spec"]["podCIDR"] for one in nodes}) == NODES
+
+
+@pytest.mark.usefixtures("kwok")
+def test_no_request_fails_while_the_masters_restart(inventory, api, addresses, report):
+    flags = {
+        "etcd_flags": {"snapshot-count": 20000},
+        "masters_api_server_flags": {"event-ttl": "2h"},
+        "masters_controller_manager_flags": {"v": 1},
+        "masters_scheduler_flags": {"v": 1},
+    }
+    statuses = []
+    with assert_available(api, addresses, through="w1", servers=MASTERS), ThreadPoolExecutor(1) as thread:
+        site = thread.submit(run_playbook, "site", f"--extra-vars={json.dumps(flags)}", inventory=inventory)
+        while not site.done():
+            began = time.monotonic()
+            statuses.append((run_playbook("status", inventory=inventory), time.monotonic() - began))
+            time.sleep(20)
+    output = assert_ok(site.result()).flat_output
+    report(f"status took at most {max(seconds for _run, seconds in statuses):.0f} s. p99 since the restarts: {latencies(api, addresses)}")
+    assert [name for name in MASTERS if not re.search(rf"{name}: restart kube-apiserver", output)] == []
+    # A component that restarts is a finding.
+    assert [run.last_lines for run, _seconds in statuses if not re.search(r"(HEALTHY|WARNING|BROKEN) +kubernetes", run.output)] == []
+    assert running(api) == NODES * PODS_OF_A_NODE
