@@ -103,13 +103,15 @@ def test_one_broken_worker_of_eleven_does_not_stop_the_others(cluster, broken):
     assert "hangs" in broken or "No space left on device" in summary
 
 
-def test_worker_that_is_not_ready_does_not_hold_up_the_add_ons(cluster):
-    edit(cluster, "w0002", lambda state: state["node"]["status"]["conditions"][-1].update(status="False", message="PLEG is not healthy"))
+@pytest.mark.parametrize(("hosts", "code"), [(["w0002"], 4), (["w0002", "w0003"], 2), (["m1"], 2)], ids=str)
+def test_only_a_few_workers_that_are_not_ready_do_not_hold_up_the_add_ons(cluster, hosts, code):
+    for name in hosts:
+        edit(cluster, name, lambda state: state["node"]["status"]["conditions"][-1].update(status="False", message="PLEG is not healthy"))
     cluster.variables["addons_coredns_replicas"] = 3
-    run = cluster.playbook("site")
-    assert run.code == 4, run.output
-    assert "manifests" in {module for _name, module, _arguments in run.calls}
-    assert re.search(r"w0002: .*PLEG is not healthy", run.output.partition("SUMMARY")[2])
+    run = cluster.playbook("site", "--limit=m1,w0002,w0003")
+    assert run.code == code, run.output
+    assert ("manifests" in {module for _name, module, _arguments in run.calls}) == (code == 4)
+    assert re.search(rf"{hosts[0]}: .*PLEG is not healthy", run.output.partition("SUMMARY")[2])
 
 
 @pytest.mark.parametrize("hosts", [["m1"], ["w0002", "w0003"]], ids=["a master", "too many workers"])
