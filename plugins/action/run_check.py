@@ -100,13 +100,12 @@ class ActionModule(_decision.DecisionAction):
             return {"verified": []}
         if arguments["required"] and "changes" not in plan.decided:
             raise _decision.Refused(NO_PLAN)
-        left_out = _run_plan.left_out(task_vars)
-        changes = dataclasses.replace(plan.changes, verify=[name for name in plan.changes.verify if name not in left_out])
+        changes = dataclasses.replace(plan.changes, verify=_run_plan.remaining(plan.changes.verify, task_vars))
         plan = dataclasses.replace(plan, changes=changes)
         if steps := missing(plan, task_vars["cluster_topology"], task_vars["hostvars"]):
             raise _decision.Refused(_verify.report(steps))
         # Ansible has dropped the hosts that were unreachable.
         lost = set(task_vars["ansible_play_hosts_all"]).difference(task_vars["ansible_play_hosts"])
-        if absent := sorted({*left_out, *lost.intersection(plan.cluster.hosts)}):
+        if absent := sorted({*_run_plan.left_out(task_vars), *lost.intersection(plan.cluster.hosts)}):
             self._display.display(f"The run has done its plan on all hosts but {show_hosts(absent, most=SHOWN_ABSENT)}.")
         return {"verified": list(plan.changes.verify), "left_out": absent}

@@ -69,7 +69,7 @@ class Run:
         }
         needed = {result: set(hosts) for subject in self._arguments["compared"] for result, hosts in hosts_of[subject].items()}
         plans, store_network = {}, []
-        for name in self._remaining(plan.survey.to_compare):
+        for name in _run_plan.remaining(plan.survey.to_compare, self._task_vars):
             variables = _ansible.raw_variables(self._hostvars, name)
             results = {result: plain(_host_plans.result(name, variables, result)) for result, hosts in needed.items() if name in hosts}
             observation = _observation.of_host(variables, run=self._topology["run"])
@@ -110,15 +110,11 @@ class Run:
         dead = [name for name, answer in answers.items() if answer.get("skipped") or answer.get("unreachable")]
         return dataclasses.replace(plan, removal=_model.Removal(reset=[name for name in answers if name not in dead], dead=dead))
 
-    def _remaining(self, hosts: _model.Hosts) -> list[str]:
-        left_out = set(_run_plan.left_out(self._task_vars))
-        return [name for name in hosts if name not in left_out]
-
     def _result(self, host: str, name: str) -> Mapping[str, Any]:
         return _host_plans.result(host, _ansible.raw_variables(self._hostvars, host), name)
 
     def _with_changes(self, plan: _model.Plan, changes: _model.Changes) -> _model.Plan:
-        hosts = {**dict.fromkeys(self._remaining(plan.programs.hosts), _rollout_plan.HostPlan()), **changes.hosts}
+        hosts = {**dict.fromkeys(_run_plan.remaining(plan.programs.hosts, self._task_vars), _rollout_plan.HostPlan()), **changes.hosts}
         changes = dataclasses.replace(changes, hosts=hosts, verify=[] if self._check_mode else list(hosts))
         return dataclasses.replace(plan, changes=changes)
 

@@ -60,9 +60,8 @@ class LookupModule(LookupBase):
 
     def run(self, terms: list[Any], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[Any]:
         self.set_options(direct=kwargs)
-        left_out = _run_plan.left_out(variables or {})
         if terms == ["left_out"]:
-            return [left_out]
+            return [_run_plan.left_out(variables or {})]
         value: Any = _run_plan.data(variables or {})
         if not value["decided"] and _ansible.command_line().get("start_at_task"):
             raise AnsibleLookupError(FROM_THE_BEGINNING)
@@ -71,4 +70,4 @@ class LookupModule(LookupBase):
             if not isinstance(value, Mapping) or name not in value:
                 raise AnsibleLookupError(f"The plan of the run has no field {'.'.join(path)}.")
             value = value[name]
-        return [[one for one in value if one not in left_out] if left_out and isinstance(value, list) else value]
+        return [_run_plan.remaining(value, variables or {}) if isinstance(value, list) else value]

@@ -9,7 +9,7 @@ It is a variable of localhost, so that a play can read it before it has hosts. r
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
@@ -35,6 +35,12 @@ def left_out(variables: Mapping[str, Any]) -> list[str]:
         return []
     cluster = data(variables)["cluster"]
     return _decide.left_out(failed, only_workers=set(cluster["only_workers"]), most=cluster["may_leave_out"])
+
+
+def remaining(hosts: Iterable[Any], variables: Mapping[str, Any]) -> list[Any]:
+    """Some hosts, without those that are left out."""
+    absent = left_out(variables)
+    return [name for name in hosts if name not in absent]
 
 
 def current(variables: Mapping[str, Any]) -> _model.Plan:
