@@ -75,6 +75,8 @@ class Builder:
             if package in GO_PACKAGES and lock(build := recipe(package, version)) == (package, version):
                 with tempfile.TemporaryDirectory() as folder:
                     self._resolve(build, Path(folder))
+                    for own in _own_sources(build):
+                        Path(folder, own.name).unlink()
                     target = LOCKS / package / version
                     shutil.copytree(folder, target, dirs_exist_ok=True)
                 print_status(f"{target}: written")
@@ -106,6 +108,8 @@ class Builder:
         pinned = LOCKS / package / version
         if pinned.is_dir():
             shutil.copytree(pinned, folder, dirs_exist_ok=True)
+            for own in _own_sources(build):
+                shutil.copy(own, folder)
         else:
             self._resolve(recipe(package, version), folder)
         out = folder / "bin"
@@ -139,8 +143,8 @@ class Builder:
         if COREDNS in build.modules:
             plugins = Path(golang.download(self.cache, COREDNS, build.version)["Dir"]) / "core/plugin/zplugin.go"
             (folder / "main.go").write_text(coredns_main(plugins.read_text(encoding="utf-8")), encoding="utf-8")
-        if (own_program := LOCKS / build.package / "main.go").exists():
-            shutil.copy(own_program, folder)
+        for own in _own_sources(build):
+            shutil.copy(own, folder)
         (folder / "go.mod").write_text(go_mod(build, staging=staging), encoding="utf-8")
         label = f"modules of {build.package} {build.version}"
         run_long(
@@ -174,6 +178,11 @@ class Builder:
         run(as_root(["mmdebstrap", *options, "bookworm", str(root)]), timeout=900)
         run(as_root(["chown", "--recursive", str(os.getuid()), str(root)]))
         return {"PKG_CONFIG_SYSROOT_DIR": str(root), "PKG_CONFIG_LIBDIR": ":".join(map(str, root.glob("usr/lib/*/pkgconfig")))}
+
+
+def _own_sources(build: Recipe) -> list[Path]:
+    """The Go files of a program of the lab itself. They are the same for all its versions."""
+    return sorted((LOCKS / build.package).glob("*.go"))
 
 
 def _rename(folder: Path, *, package: str, name: str) -> Path:
