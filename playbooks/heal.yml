@@ -192,6 +192,19 @@
         name: quorate.kubernetes.etcd
         tasks_from: snapshot_timer
 
+- name: Replace them in the etcd for Events too
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'replacement.join_events') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  serial: 1
+  any_errors_fatal: true
+  vars: {__etcd_instance: events, __etcd_heals: true}
+  tasks:
+    - name: Join the cluster
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.etcd
+        tasks_from: join
+
 - name: Restart the API servers with the new members, one at a time
   hosts: "{{ lookup('quorate.kubernetes.plan', 'replacement.masters') }}"
   strategy: ansible.builtin.linear

@@ -48,3 +48,17 @@
         tasks_from: maintain
       # One host maintains the whole cluster.
       run_once: true
+
+- name: Maintain the etcd for Events
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.running_events') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  vars: {__etcd_instance: events}
+  tasks:
+    - name: Compact, defragment and disarm alarms
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.etcd
+        tasks_from: maintain
+      # One host maintains the whole cluster.
+      run_once: true

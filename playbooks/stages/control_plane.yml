@@ -56,6 +56,17 @@
             name: quorate.kubernetes.upgrade
             tasks_from: report_failure
 
+- name: Remove the etcd for Events, which no API server uses any more
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'changes.remove_events') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Remove the member
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.etcd
+        tasks_from: remove_events
+
 - name: Restart controllers that do not lead, one master at a time
   hosts: "{{ lookup('quorate.kubernetes.plan', 'order.restart_controllers.hosts') }}"
   strategy: ansible.builtin.linear

@@ -83,6 +83,9 @@
             name: quorate.kubernetes.upgrade
             tasks_from: report_failure
 
+- name: Change the etcd for Events
+  import_playbook: etcd_events.yml
+
 - name: Store the network of flannel in etcd
   hosts: "{{ lookup('quorate.kubernetes.plan', 'changes.store_network') }}"
   strategy: ansible.builtin.linear

@@ -12,6 +12,17 @@
         name: quorate.kubernetes.etcd
         tasks_from: plan
 
+- name: Plan the etcd for Events
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.with_events') if __plan_etcd | default(true) else [] }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Compare the member with its definition
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.etcd
+        tasks_from: plan_events
+
 - name: Plan the optional components of hosts that only run etcd
   hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.with_options') if __plan_etcd | default(true) else [] }}"
   strategy: ansible.builtin.linear

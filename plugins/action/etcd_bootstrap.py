@@ -9,7 +9,7 @@ import dataclasses
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _observation, _observation_options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _bootstrap_plan
 
 BOOTSTRAP = "/etc/etcd/bootstrap.env"
@@ -34,13 +34,29 @@ def decisions(
     )
 
 
+def decisions_for_events(
+    topology: Mapping[str, Any], hostvars: Mapping[str, Any], *, cluster: str, token: str
+) -> dict[str, _bootstrap_plan.Decision]:
+    observed = _observation.of_hosts(topology["etcd"], hostvars, run=topology["run"])
+    hosts = {name: _seen_for_events(observed[name]) if observed.get(name) else None for name in topology["etcd"]}
+    return _bootstrap_plan.decide_for_events(hosts, initial_cluster=cluster, token=token)
+
+
 def _seen(observed: Mapping[str, Any], data: str) -> _bootstrap_plan.Observation:
-    bootstrap = _bootstrap_plan.parse_bootstrap((observed["contents"] or {}).get(BOOTSTRAP) or "")
-    unit = (observed["components"].get("etcd") or {}).get("unit") or {}
-    member = observed.get("etcd") or {}
+    member = {**(observed.get("etcd") or {}), "data": _has_log(observed["probes"], data)}
+    return _of_member(observed, member, component="etcd", path=BOOTSTRAP)
+
+
+def _seen_for_events(observed: Mapping[str, Any]) -> _bootstrap_plan.Observation:
+    return _of_member(observed, observed.get("etcd_events") or {}, component="etcd-events", path=_observation_options.EVENTS_BOOTSTRAP)
+
+
+def _of_member(observed: Mapping[str, Any], member: Mapping[str, Any], *, component: str, path: str) -> _bootstrap_plan.Observation:
+    bootstrap = _bootstrap_plan.parse_bootstrap((observed["contents"] or {}).get(path) or "")
+    unit = (observed["components"].get(component) or {}).get("unit") or {}
     return dataclasses.replace(
         bootstrap,
-        data=_has_log(observed["probes"], data),
+        data=bool(member.get("data")),
         running=unit.get("active") in ("active", "activating"),
         started=unit.get("active") == "active",
         cluster_id=member.get("cluster") or "",
@@ -65,11 +81,16 @@ class ActionModule(_decision.DecisionAction):
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "cluster": {"type": "str", "required": True},
         "data": {"type": "path", "required": True},
+        "events": {"type": "bool", "default": False},
         "token": {"type": "str", "required": True, "no_log": False},
     }
 
     def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        found = decisions(task_vars["cluster_topology"], task_vars["hostvars"], **arguments)
+        topology, hostvars = task_vars["cluster_topology"], task_vars["hostvars"]
+        if arguments["events"]:
+            found = decisions_for_events(topology, hostvars, cluster=arguments["cluster"], token=arguments["token"])
+        else:
+            found = decisions(topology, hostvars, data=arguments["data"], cluster=arguments["cluster"], token=arguments["token"])
         problems = {name: found[name].problem for name in task_vars["ansible_play_hosts"] if name in found and found[name].problem}
         if problems:
             hosts_of: dict[str, list[str]] = {}

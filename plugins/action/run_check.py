@@ -17,6 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _mo
 
 RESULTS = {
     _host_plans.ETCD: ("etcd", "snapshot_timer"),
+    _host_plans.EVENTS: ("events",),
     _host_plans.OPTIONS: ("options",),
     _host_plans.CONTROL_PLANE: ("control_plane",),
     _host_plans.NODE: ("node",),

@@ -62,7 +62,11 @@ class Run:
 
     def changes(self, plan: _model.Plan) -> _model.Plan:
         hosts_of = {
-            "etcd": {_host_plans.ETCD: plan.cluster.etcd, _host_plans.OPTIONS: plan.survey.with_options},
+            "etcd": {
+                _host_plans.ETCD: plan.cluster.etcd,
+                _host_plans.EVENTS: plan.survey.with_events,
+                _host_plans.OPTIONS: plan.survey.with_options,
+            },
             "control_plane": {_host_plans.CONTROL_PLANE: plan.cluster.masters},
             "nodes": {_host_plans.NODE: plan.survey.nodes_to_compare},
             "reboot": {_host_plans.REBOOT: plan.cluster.hosts},
@@ -101,7 +105,11 @@ class Run:
         observed = _observation.of_hosts(plan.cluster.masters, self._hostvars, run=self._topology["run"])
         control_planes = {name: self._result(name, _host_plans.CONTROL_PLANE)["actions"] for name, one in observed.items() if one}
         decided = self._arguments["healing"]
-        replacement = _decide.replacement(self._topology, control_planes, voters=decided["voters"], resumes=decided["resumes"])
+        members = _observation.of_hosts(plan.cluster.etcd, self._hostvars, run=self._topology["run"]).values()
+        has_events = any((one.get("etcd_events") or {}).get("quorum") for one in members if one)
+        replacement = _decide.replacement(
+            self._topology, control_planes, voters=decided["voters"], resumes=decided["resumes"], has_events=has_events
+        )
         return self._with_changes(dataclasses.replace(plan, replacement=replacement), _decide.replacement_changes(replacement))
 
     def removal(self, plan: _model.Plan) -> _model.Plan:

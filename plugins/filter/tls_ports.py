@@ -46,13 +46,13 @@ _value:
 from collections.abc import Callable, Collection, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._topology import ETCD_CLIENT_PORT, ETCD_PEER_PORT, LOOPBACK
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._ports import ETCD_CLIENT, ETCD_PEER, LOOPBACK
 
 
 def tls_ports(_input: Mapping[str, Any], *, host: str, certificates: Collection[str]) -> dict[str, str]:
     address = _input["hosts"][host]["address"]
     by_kind = {
-        "etcd": {f"{address}:{ETCD_CLIENT_PORT}": "/etc/etcd/pki/server.crt", f"{address}:{ETCD_PEER_PORT}": "/etc/etcd/pki/peer.crt"},
+        "etcd": {f"{address}:{ETCD_CLIENT}": "/etc/etcd/pki/server.crt", f"{address}:{ETCD_PEER}": "/etc/etcd/pki/peer.crt"},
         "master": {
             f"{LOOPBACK}:{_input['api']['port']}": "/etc/kubernetes/kube-apiserver/serving.crt",
             f"{LOOPBACK}:10257": "/etc/kubernetes/kube-controller-manager/serving.crt",

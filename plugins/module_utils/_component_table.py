@@ -16,7 +16,7 @@ from typing import Any, Union
 KUBERNETES = ("1.35", "1.36", "1.37")
 """The supported minor versions of Kubernetes. A version in the table is the same for all of them, or given for each."""
 
-HOST_KINDS = ("etcd", "master", "node", "pool_approver")
+HOST_KINDS = ("etcd", "etcd_events", "master", "node", "pool_approver")
 """Kinds of hosts that run components. Besides these and C(RUNTIMES), a kind is a variable of the role node, and means the hosts where it is true."""
 
 RUNTIMES = ("containerd", "crio", "docker")
@@ -137,6 +137,15 @@ PACKAGES = (
                 local_ports={2381: "metrics"},
                 # HTTPS would need a client certificate of the CA of etcd. The role etcd uses plain HTTP only with node_metrics.
                 metrics="http://127.0.0.1:2381/metrics",
+            ),
+            Component(
+                name="etcd-events",
+                kinds=("etcd_events",),
+                role="etcd",
+                program="etcd",
+                user="etcd",
+                local_ports={2384: "metrics"},
+                metrics="http://127.0.0.1:2384/metrics",
             ),
         ),
         files={"etcdctl": {"kinds": ["etcd"], "link": True}, "etcdutl": {"kinds": ["etcd"], "link": True}},
@@ -354,14 +363,15 @@ def versions(kubernetes: str) -> dict[str, str]:
 
 def artifacts() -> dict[str, dict[str, Any]]:
     """The packages that the collection installs, as the module artifacts takes them."""
-    return {
-        package.name: {
-            **package.source,
-            "files": {**{component.file: {"kinds": list(component.kinds)} for component in package.components}, **package.files},
-        }
-        for package in PACKAGES
-        if package.version
-    }
+    return {package.name: {**package.source, "files": {**_programs(package), **package.files}} for package in PACKAGES if package.version}
+
+
+def _programs(package: Package) -> dict[str, dict[str, list[str]]]:
+    """Several components may run the same program."""
+    found: dict[str, dict[str, list[str]]] = {}
+    for component in package.components:
+        found.setdefault(component.file, {"kinds": []})["kinds"] += component.kinds
+    return found
 
 
 def standalone(kinds: Collection[str], *, present: Collection[str], templates: Mapping[str, str]) -> list[dict[str, Any]]:

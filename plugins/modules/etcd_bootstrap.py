@@ -34,6 +34,12 @@ options:
       - A host may have its log elsewhere. So every checked directory that is named C(wal) counts too.
     type: path
     required: true
+  events:
+    description:
+      - Whether to decide for the etcd for Events. Only its own members count then.
+      - Its data is where O(quorate.kubernetes.host_facts#module:etcd_events_directory) says, whatever O(data) is.
+    type: bool
+    default: false
   token:
     description:
       - Cluster token for a new bootstrap. It must be unique. Members of an abandoned cluster with the same names and addresses are then never

@@ -90,8 +90,9 @@ options:
       - With V(learner), the host is in the member list, as a learner or as a voter. Run it on the host itself, before etcd is started.
       - With V(present), the member is a voter.
       - With V(absent), it is not in the member list. Run it on any host that reaches the other members.
+      - With V(cleared), O(unit) is stopped and its data is backed up. No member is asked, so use it only to give up a whole cluster.
     type: str
-    choices: [learner, present, absent]
+    choices: [learner, present, absent, cleared]
     default: present
   timeout:
     description:
@@ -176,7 +177,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "peer_urls": {"type": "list", "elements": "str", "default": []},
     "replaces": {"type": "list", "elements": "str", "default": []},
     "spares": {"type": "list", "elements": "str", "default": []},
-    "state": {"type": "str", "choices": ["learner", "present", "absent"], "default": "present"},
+    "state": {"type": "str", "choices": ["learner", "present", "absent", "cleared"], "default": "present"},
     "timeout": {"type": "float", "default": 120},
     "unit": {"type": "str", "default": "etcd.service"},
     "wait": {"type": "float", "default": 10},
@@ -229,6 +230,8 @@ class EtcdMember:
 
     def _plan(self) -> list[_member_plan.MemberStep]:
         params, name, peers = self._params, self._params["name"], tuple(self._params["peer_urls"])
+        if params["state"] == "cleared":
+            return _member_plan.clear(self._host())
         self.cluster = cluster = self._client.cluster()
         if params["state"] == "absent":
             cleared = self._host() if params["clear"] else None
@@ -364,7 +367,7 @@ def main() -> None:
         _host.HostError,
         prefix=f"Making {module.params['name']} {module.params['state']} in etcd failed",
     ):
-        previews_join = module.check_mode and module.params["state"] != "absent"
+        previews_join = module.check_mode and module.params["state"] in ("learner", "present")
         if previews_join and (not os.path.exists(module.params["certificate"]) or member.needs_earlier_tasks()):
             predict(module)
         steps = member.plan()

@@ -33,9 +33,10 @@ options:
       - V(add) is allowed if all voters are healthy and no other member is joining.
       - V(confirm) succeeds if the member is ready after its restart, and all members agree on leader and term. Alarms prevent it, except those in
         O(ignore_alarms).
+      - V(connect) succeeds if one of the endpoints answers through the quorum. It is for a client, whose host needs no O(etcdctl).
     type: str
     required: true
-    choices: [restart, remove, add, confirm]
+    choices: [restart, remove, add, confirm, connect]
   also_leaving:
     description:
       - Names of other members that leave in the same run. V(remove) is then allowed only if the quorum is kept after each removal.
@@ -162,7 +163,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _h
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,
-    "action": {"type": "str", "required": True, "choices": ["restart", "remove", "add", "confirm"]},
+    "action": {"type": "str", "required": True, "choices": ["restart", "remove", "add", "confirm", "connect"]},
     "also_leaving": {"type": "list", "elements": "str", "default": []},
     "assume_healthy": {"type": "list", "elements": "str", "default": []},
     "downtime": {"type": "int", "default": 0},
@@ -214,6 +215,8 @@ class EtcdQuorum:
 
     def _check_once(self) -> dict[str, Any]:
         name, unit = self._params["name"], self._params["unit"]
+        if self._params["action"] == _quorum.CONNECT:
+            return self._connect()
         if unit and self._params["action"] == _quorum.RESTART and not self._runs(unit):
             return {"allowed": True, "explanation": f"{name} may be started: {unit} does not run on this host, so nothing is stopped."}
         if unit and self._check_mode and self._params["action"] == _quorum.CONFIRM and not self._runs(unit):
@@ -236,6 +239,12 @@ class EtcdQuorum:
             "leader": leader is not None and leader.name == name,
             "cluster": _client.describe(cluster),
         }
+
+    def _connect(self) -> dict[str, Any]:
+        try:
+            return {"allowed": True, "explanation": f"{self._client.quorum_endpoint()} answers through the quorum."}
+        except _model.EtcdError as error:
+            return {"allowed": False, "explanation": str(error)}
 
     def _decide(self, cluster: _model.Cluster) -> _quorum.Decision:
         action, name = self._params["action"], self._params["name"]

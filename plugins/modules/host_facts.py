@@ -101,6 +101,10 @@ options:
       - Data directory of etcd, if the host should be an etcd member. The module then reads the health of a running member.
       - A host whose member has quorum joins the group C(etcd_with_quorum).
     type: path
+  etcd_events_directory:
+    description:
+      - Data directory of the etcd for Events, if the host should be a member of it.
+    type: path
   etcd_log_directory:
     description:
       - Directory of the write-ahead log, if it is not C(member/wal) below O(etcd_directory).
@@ -193,6 +197,12 @@ ansible_facts:
           description: Free bytes on the file systems of C(/opt), C(/var/lib) and C(/etc).
           returned: always
           type: dict
+        etcd_events:
+          description:
+            - State of the host's member of the etcd for Events. C(data) says whether it has any. The other keys are as in C(etcd).
+          returned: with O(etcd_events_directory)
+          type: dict
+          sample: {free: 52428800000, data: true, cluster: 482745d9e1f1b8f, trouble: "", quorum: true}
         etcd:
           description:
             - State of the host's etcd member. Null without O(etcd_directory).
@@ -301,6 +311,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "node": {"type": "dict", "default": {}, "options": {"name": {"type": "str"}, "server": {"type": "str"}}},
     "objects_server": {"type": "str"},
     "etcd_directory": {"type": "path"},
+    "etcd_events_directory": {"type": "path"},
     "etcd_log_directory": {"type": "path"},
     "etcd_snapshot_directory": {"type": "path"},
     "reboot": {"type": "bool", "default": False},
@@ -347,6 +358,8 @@ def observe(params: dict[str, Any]) -> dict[str, Any]:
         "unmanaged_services": unmanaged_services,
         "files": {**components["files"], **_pki_observe.observe_files(digests)},
     }
+    if params["etcd_events_directory"]:
+        observation["etcd_events"] = _etcd_observe.observe_events(params["etcd_events_directory"])
     digests.save()
     return observation
 
@@ -356,6 +369,7 @@ def _folders(params: dict[str, Any]) -> dict[str, str]:
     if not params["programs_directory"]:
         return {}
     of_etcd = [params["etcd_directory"], os.path.dirname(params["etcd_log_directory"] or "")] if params["etcd_directory"] else []
+    of_etcd.append(params["etcd_events_directory"])
     return {params["programs_directory"]: "", "/etc/kubernetes": "", **dict.fromkeys(filter(None, of_etcd), "etcd")}
 
 

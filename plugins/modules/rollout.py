@@ -60,8 +60,8 @@ steps:
   contains:
     stage:
       description:
-        - Name of the stage. In order, V(join_etcd), V(restart_etcd), V(restart_api_servers), V(restart_controllers),
-          V(restart_leading_controllers), V(restart_nodes) and V(reboot_hosts).
+        - Name of the stage. In order, V(join_etcd), V(restart_etcd), V(join_events), V(restart_events), V(restart_api_servers),
+          V(restart_controllers), V(restart_leading_controllers), V(restart_nodes) and V(reboot_hosts).
       type: str
       returned: always
       sample: restart_api_servers

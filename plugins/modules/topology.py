@@ -224,6 +224,15 @@ topology:
       returned: success
       type: str
       sample: m1=https://192.0.2.11:2380,m2=https://192.0.2.12:2380,m3=https://192.0.2.13:2380
+    etcd_events_urls:
+      description: Client URL of each member of the etcd for Events. Empty if the cluster has none.
+      returned: success
+      type: dict
+      sample: {m1: "https://192.0.2.11:2382"}
+    etcd_events_initial_cluster:
+      description: Value of C(initial-cluster) for a bootstrap of the etcd for Events.
+      returned: success
+      type: str
     etcd_spares:
       description: Names of the hosts that may replace an etcd member, sorted.
       returned: success

@@ -42,6 +42,12 @@ ROWS = (
     Row("masters_controller_manager_flags", "endpointslice-updates-batch-period", {200: "500ms"}, KOPS),
     Row("masters_scheduler_config", "clientConnection", {200: {"qps": 100, "burst": 100}}, KOPS),
     Row("etcd_quota_bytes", "", {100: 2 * GIBIBYTE, 200: 8 * GIBIBYTE}, f"{KOPS}; etcd recommends no more"),
+    Row(
+        "cluster_events_store",
+        "",
+        {100: "shared", 600: "separate"},
+        "guide of Kubernetes for large clusters; [which clusters](events-etcd.md)",
+    ),
     Row("node_sysctls", "net.ipv4.neigh.default.gc_thresh1", {200: 80000}, "flannel has an entry for each node"),
     Row("node_sysctls", "net.ipv4.neigh.default.gc_thresh2", {200: 90000}, "likewise"),
     Row("node_sysctls", "net.ipv4.neigh.default.gc_thresh3", {200: 100000}, "likewise"),

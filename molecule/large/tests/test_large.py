@@ -87,6 +87,7 @@ def test_programs_run_with_the_settings_for_the_size(api, hosts):
     assert "--goaway-chance=0.001" in run_command(hosts["m1"], "ps -ww -o args -C kube-apiserver")
     assert "--kube-api-qps=500" in run_command(hosts["m1"], "ps -ww -o args -C kube-controller-manager")
     assert f"--quota-backend-bytes={8 * 2**30}" in run_command(hosts["m1"], "ps -ww -o args -C etcd")
+    assert f"--quota-backend-bytes={8 * 2**30}" in run_command(hosts["m1"], "systemctl is-active etcd-events && systemctl cat etcd-events")
     assert api.get("/apis/apps/v1/namespaces/kube-system/deployments/coredns")["spec"]["replicas"] == 2
 
 

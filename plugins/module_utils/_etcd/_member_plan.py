@@ -170,11 +170,15 @@ def leave(
         _check(_quorum.may_remove(peers_of(cluster), entry.label, force=force))
         steps += _transfer_leadership(cluster, entry)
         steps.append(MemberStep(REMOVE, f"Remove the member {entry.label}.", entry.identity))
-    if cleared and cleared.running:
-        steps.append(MemberStep(STOP, f"Stop the process on {name}."))
-    if cleared and cleared.data.filled:
-        steps.append(MemberStep(BACK_UP, f"Back up the data directory of {name}."))
-    return steps
+    return steps + (clear(cleared) if cleared else [])
+
+
+def clear(host: Host) -> list[MemberStep]:
+    """Plan to stop the process of a host, and to back up its data."""
+    return [
+        *([MemberStep(STOP, f"Stop the process on {host.name}.")] if host.running else []),
+        *([MemberStep(BACK_UP, f"Back up the data directory of {host.name}.")] if host.data.filled else []),
+    ]
 
 
 def transferee(cluster: Cluster, name: str) -> Optional[Member]:

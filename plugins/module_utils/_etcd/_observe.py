@@ -14,6 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _l
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http
 
 ETCD_HEALTH = "https://127.0.0.1:2379/health"
+EVENTS_HEALTH = "https://127.0.0.1:2382/health"
 WITHOUT_ALARMS = "exclude=NOSPACE&exclude=CORRUPT"
 ETCD_PKI = "/etc/etcd/pki"
 
@@ -35,6 +36,19 @@ def observe(directory: str | None, log: str | None, snapshots: str | None = None
         "snapshot": newest_snapshot(snapshots),
         "sd_card": _files.is_on_sd_card(log),
         "elsewhere": data_elsewhere(used, directory=directory, log=log),
+    }
+
+
+def observe_events(directory: str) -> dict[str, Any]:
+    """State of the host's member of the etcd for Events."""
+    log = f"{directory}/member/wal"
+    trouble = etcd_trouble(EVENTS_HEALTH)
+    return {
+        "free": _files.free_bytes(directory),
+        "data": _files.probe(log) == "filled",
+        "cluster": etcd_ids(log)[1],
+        "trouble": trouble,
+        "quorum": trouble is not None and (not trouble or etcd_quorum(EVENTS_HEALTH)),
     }
 
 

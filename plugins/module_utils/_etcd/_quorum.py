@@ -14,7 +14,7 @@ from typing import Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model
 
-RESTART, REMOVE, ADD, CONFIRM = "restart", "remove", "add", "confirm"
+RESTART, REMOVE, ADD, CONFIRM, CONNECT = "restart", "remove", "add", "confirm", "connect"
 
 
 @dataclasses.dataclass(frozen=True)

@@ -51,7 +51,7 @@ SHARED_DIRECTORIES = (NAMESPACES, "/etc/cni/net.d", "/usr/libexec/kubernetes/kub
 
 # A running kubelet would restart the pods. A program stops slowly if another one that it needs is already down, so those are stopped last.
 _STOP_FIRST = ("kubelet",)
-_STOP_LAST = ("kube-apiserver", "api-load-balancer", "etcd", "container-images", *RUNTIMES)
+_STOP_LAST = ("kube-apiserver", "api-load-balancer", "etcd-events", "etcd", "container-images", *RUNTIMES)
 
 # Directories of every Linux system, besides those directly below the root. They stay even if they are empty.
 _STANDARD = frozenset(

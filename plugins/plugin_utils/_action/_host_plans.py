@@ -21,6 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._ro
 
 # The names under which the tasks register their results.
 ETCD = "etcd_plan"
+EVENTS = "etcd_events_plan"
 OPTIONS = "etcd_options_plan"
 CONTROL_PLANE = "masters_plan"
 NODE = "workers_plan"
@@ -49,8 +50,10 @@ def plan(results: Mapping[str, Mapping[str, Any]], observation: Mapping[str, Any
     etcd, node = results.get(ETCD, {}), results.get(NODE, {}).get("actions") or {}
     reasons = results.get(REBOOT, {}).get("reasons") or ()
     renumbers = one_line((observation.get("pod_network") or {}).get("stale", "")) if NODE in results else ""
+    events = results.get(EVENTS, {}).get("action", UNCHANGED)
     return HostPlan(
         etcd=etcd.get("action", UNCHANGED),
+        events=events if events == UNCHANGED or "etcd_events" in kinds else _rollout_plan.REMOVE,
         snapshot_timer=bool(etcd.get("differing_files")),
         options=results.get(OPTIONS, {}).get("actions") or {},
         control_plane=results.get(CONTROL_PLANE, {}).get("actions") or {},

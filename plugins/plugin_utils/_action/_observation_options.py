@@ -24,6 +24,8 @@ CONTENTS = (
     "/sys/fs/selinux/enforce",
 )
 
+EVENTS_BOOTSTRAP = "/etc/etcd/events-bootstrap.env"
+
 Setting = Callable[[str], Any]
 """The value of a variable of the host; None if the inventory does not set it."""
 
@@ -40,7 +42,7 @@ def for_changes(topology: Mapping[str, Any], name: str, setting: Setting) -> dic
         **_node_and_member(topology, name, setting),
         **({"objects_server": f"https://127.0.0.1:{topology['api']['port']}"} if "master" in host["kinds"] else {}),
         "commands": list(dict.fromkeys([*COMMANDS, *(setting("node_packages") or ())])),
-        "contents": CONTENTS,
+        "contents": (*CONTENTS, EVENTS_BOOTSTRAP) if "etcd_events" in host["kinds"] else CONTENTS,
         "features": host["requirements"]["features"],
         "modules": host["expects"]["modules"],
         # A member without a write-ahead log has no data, even if etcd has created other files there.
@@ -52,9 +54,11 @@ def for_changes(topology: Mapping[str, Any], name: str, setting: Setting) -> dic
 
 def _node_and_member(topology: Mapping[str, Any], name: str, setting: Setting) -> dict[str, Any]:
     host, logs = topology["hosts"][name], setting("etcd_log_directory")
+    events = (setting("etcd_events_directory") or "/var/lib/etcd-events") if "etcd_events" in host["kinds"] else ""
     return {
         "node": {"name": host["name"], "server": topology["api"]["local"] if "node" in host["kinds"] else ""},
         **({"etcd_directory": _data_directory(setting)} if "etcd" in host["kinds"] else {}),
+        **({"etcd_events_directory": events} if events else {}),
         **({"etcd_log_directory": f"{logs}/wal"} if logs else {}),
     }
 

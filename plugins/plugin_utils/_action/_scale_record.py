@@ -28,7 +28,9 @@ def with_scale(inventory: Inventory, store: _authority.AuthorityStore | None) ->
     except (_local.LocalError, _record.RecordError) as error:
         remedy = f"Restore it from a backup. Or delete it, and set {VARIABLE} to the network that the cluster has"
         return inventory, [Problem(place=store.directory, what=str(error).rstrip("."), remedy=remedy)]
-    inventory = dataclasses.replace(inventory, scale=recorded, is_new=not os.path.exists(store.path(_authority.SIGNING_KEY)))
+    is_new = not os.path.exists(store.path(_authority.SIGNING_KEY))
+    scale = dataclasses.replace(recorded, events_by_size=recorded.events_by_size or is_new)
+    inventory = dataclasses.replace(inventory, scale=scale, is_new=is_new)
     if recorded.pod_network:
         return _with_network(inventory, recorded.pod_network), []
     if not inventory.is_new or any(VARIABLE in own for own in inventory.variables.values()):

@@ -149,6 +149,7 @@ SECTIONS: Mapping[str, Shape] = {
             {"snapshot": nullable(TEXT), "elsewhere": items(TEXT)},
         )
     ),
+    "etcd_events": fields({"free": NUMBER, "data": BOOLEAN, "cluster": nullable(TEXT), "trouble": nullable(TEXT), "quorum": BOOLEAN}),
     "files": by_name(nullable(_FILE)),
     "kernel": fields(
         {
@@ -173,11 +174,11 @@ SECTIONS: Mapping[str, Shape] = {
     "system": _SYSTEM,
     "unmanaged_services": items(TEXT),
 }
-WHOLE = {name: shape for name, shape in SECTIONS.items() if name != "restarts"}
-"""Sections that the module host_facts returns. Other modules return only the sections that they changed."""
+WHOLE = {name: shape for name, shape in SECTIONS.items() if name not in ("etcd_events", "restarts")}
+"""Sections that the module host_facts always returns. Other modules return only the sections that they changed."""
 
 
 def problem(observation: Any, *, whole: bool) -> str:
     """The first error in an observation; empty if it is valid. If not `whole`, sections may be missing."""
-    shape = fields(WHOLE) if whole else fields({}, SECTIONS)
+    shape = fields(WHOLE, {"etcd_events": SECTIONS["etcd_events"]}) if whole else fields({}, SECTIONS)
     return next(shape("observation", observation), "")

@@ -16,6 +16,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _
 # Stages in their order. One play changes the hosts of each stage.
 JOIN_ETCD = "join_etcd"
 RESTART_ETCD = "restart_etcd"
+JOIN_EVENTS = "join_events"
+RESTART_EVENTS = "restart_events"
 RESTART_API_SERVERS = "restart_api_servers"
 RESTART_CONTROLLERS = "restart_controllers"
 RESTART_LEADING_CONTROLLERS = "restart_leading_controllers"
@@ -25,11 +27,20 @@ REBOOT_HOSTS = "reboot_hosts"
 JOIN = "join"
 """Action of an etcd host that is not a member yet."""
 
+REMOVE = "remove"
+"""Action of a host that runs the etcd for Events, which the cluster no longer has."""
+
 API_SERVER = "kube-apiserver"
+EVENTS = "etcd-events"
+
+_JOINS = "before, all members are healthy; after, it has caught up and votes"
+_RESTARTS = "before, the other members have a quorum and one of them leads; after, all members agree"
 
 CONDITIONS: Mapping[str, str] = {
-    JOIN_ETCD: "before, all members are healthy; after, it has caught up and votes",
-    RESTART_ETCD: "before, the other members have a quorum and one of them leads; after, all members agree",
+    JOIN_ETCD: _JOINS,
+    RESTART_ETCD: _RESTARTS,
+    JOIN_EVENTS: _JOINS,
+    RESTART_EVENTS: _RESTARTS,
     RESTART_API_SERVERS: "before, all other API servers are ready; after, this one is",
     RESTART_CONTROLLERS: "after, each is healthy",
     RESTART_LEADING_CONTROLLERS: "after, each is healthy; leadership moves once, because the leaders come last",
@@ -91,6 +102,7 @@ class HostPlan:
         cordoned: whether a run has cordoned the node.
         boot: ID of the boot that a planned reboot ends.
         rebooted: whether the host has rebooted in a run that has not finished it.
+        events: like C(etcd), for the etcd for Events; or C(remove).
     """
 
     etcd: str = _plan.UNCHANGED
@@ -105,6 +117,11 @@ class HostPlan:
     boot: str = ""
     rebooted: bool = False
     renumbers: str = ""
+    events: str = _plan.UNCHANGED
+
+    @property
+    def needs_order(self) -> bool:
+        return bool({self.etcd, self.events} & {JOIN, _plan.RESTART}) or self.interrupts_control_plane or self.interrupts_node
 
     @property
     def interrupts_control_plane(self) -> bool:
@@ -141,7 +158,8 @@ class Cluster:
 def steps(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[RolloutStep]:
     """All steps that need a fixed order, because they may interrupt the cluster."""
     return [
-        *_etcd_steps(plans, cluster),
+        *_member_steps({host: plan.etcd for host, plan in plans.items()}, cluster, component="etcd"),
+        *_member_steps({host: plan.events for host, plan in plans.items()}, _for_events(cluster), component=EVENTS),
         *_control_plane_steps(plans, cluster),
         *_node_steps(plans, cluster),
         *_reboot_steps(plans, cluster),
@@ -152,13 +170,19 @@ def _one_by_one(stage: str, hosts: Iterable[tuple[str, Mapping[str, str]]]) -> l
     return [RolloutStep(stage, number, host, actions) for number, (host, actions) in enumerate(hosts)]
 
 
-def _etcd_steps(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[RolloutStep]:
-    hosts = {action: sorted(host for host, plan in plans.items() if plan.etcd == action) for action in (JOIN, _plan.RESTART)}
+def _for_events(cluster: Cluster) -> Cluster:
+    """The leader of the etcd for Events is not asked for. It transfers its leadership like any other."""
+    return dataclasses.replace(cluster, leader=None, returning=[host for host, name in cluster.down if name == EVENTS])
+
+
+def _member_steps(actions: Mapping[str, str], cluster: Cluster, *, component: str) -> list[RolloutStep]:
+    join, restart = (JOIN_EVENTS, RESTART_EVENTS) if component == EVENTS else (JOIN_ETCD, RESTART_ETCD)
+    hosts = {action: sorted(host for host in actions if actions[host] == action) for action in (JOIN, _plan.RESTART)}
     joining = sorted(hosts[JOIN], key=lambda host: host not in cluster.returning)
-    restarted = sorted(hosts[_plan.RESTART], key=lambda host: ((host, "etcd") not in cluster.down, host == cluster.leader))
+    restarted = sorted(hosts[_plan.RESTART], key=lambda host: ((host, component) not in cluster.down, host == cluster.leader))
     return [
-        *_one_by_one(JOIN_ETCD, ((host, {"etcd": JOIN}) for host in joining)),
-        *_one_by_one(RESTART_ETCD, ((host, {"etcd": _plan.RESTART}) for host in restarted)),
+        *_one_by_one(join, ((host, {component: JOIN}) for host in joining)),
+        *_one_by_one(restart, ((host, {component: _plan.RESTART}) for host in restarted)),
     ]
 
 
@@ -204,7 +228,7 @@ def _reboot_steps(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[Rollo
     alone = [host for host in hosts if host in cluster.masters or host in cluster.members]
 
     def order(host: str) -> tuple[bool, bool, bool]:
-        is_down = any((host, name) in cluster.down for name in ("etcd", API_SERVER))
+        is_down = any((host, name) in cluster.down for name in ("etcd", EVENTS, API_SERVER))
         return not is_down, host == cluster.leader, host in cluster.leaders.values()
 
     workers = batches([host for host in hosts if host not in alone], cluster.batch)

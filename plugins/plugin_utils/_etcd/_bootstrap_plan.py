@@ -22,6 +22,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 BOOTSTRAP, KEEP, JOIN, REFUSE = "bootstrap", "keep", "join", "refuse"
 NEW, EXISTING, JOINING, ABSENT = "new", "existing", "joining", "absent"
 
+START_ANEW = "Run the playbook site with -e cluster_events_store=shared, and then without. Only the Events are lost."
+
 
 @dataclasses.dataclass(frozen=True)
 class Observation:
@@ -126,6 +128,23 @@ def decide(
     if kubernetes_hosts and not any(one.data for one in observed.values()):
         return dict.fromkeys(observed, Decision(REFUSE, _all_data_lost(sorted(kubernetes_hosts), sorted(hosts))))
     return _without_existing_cluster(observed, initial_cluster, token)
+
+
+def decide_for_events(hosts: Mapping[str, Optional[Observation]], *, initial_cluster: str, token: str) -> dict[str, Decision]:
+    """Likewise for the etcd for Events. A cluster can do without its data, so no other host counts, and no refusal leads to a reset."""
+    unobserved = sorted(name for name, one in hosts.items() if one is None)
+    unobserved_reason = (
+        f"The etcd for Events has to be bootstrapped on all hosts of etcd together, but {', '.join(unobserved)} could not be observed. Make them "
+        "reachable and run without --limit, or do without it for now: -e cluster_events_store=shared"
+    )
+    other_reason = (
+        "The members of the etcd for Events do not have the data of one cluster in etcd_events_directory. If that variable has changed, set it back. "
+        f"Otherwise start it anew. {START_ANEW}"
+    )
+    found = decide(hosts, initial_cluster=initial_cluster, token=token)
+    is_new = not any(one.data for one in hosts.values() if one)
+    refusal = Decision(REFUSE, unobserved_reason if unobserved and is_new else other_reason)
+    return {name: refusal if one.problem else one for name, one in found.items()}
 
 
 def _hosts_by_cluster_id(observed: Mapping[str, Observation]) -> dict[str, list[str]]:

@@ -35,6 +35,7 @@ HIDDEN = re.compile(r"/(home|root|run/user|tmp|var/tmp)(?=/|$)")
 SANDBOXED = {
     "cluster_binaries_directory": "masters_api_server_unit_template",
     "etcd_data_directory": "etcd_unit_template",
+    "etcd_events_directory": "etcd_events_unit_template",
     "etcd_flags": "etcd_unit_template",
     "etcd_log_directory": "etcd_unit_template",
     "etcd_snapshot_directory": "etcd_snapshot_unit_template",

@@ -14,6 +14,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 
 ALL, LOOPBACK = "0.0.0.0", "127.0.0.1"  # noqa: S104 - nothing is bound
 
+ETCD_CLIENT, ETCD_PEER = 2379, 2380
+EVENTS_CLIENT, EVENTS_PEER = 2382, 2383
+
 MOVABLE = {
     2381: ("etcd_flags", "listen-metrics-urls"),
     8472: ("flannel_backend", "Port"),
@@ -37,8 +40,10 @@ def of_host(host: Mapping[str, Any], api: Mapping[str, Any]) -> list[Port]:
     """The ports of a host of the topology."""
     ports = [
         *(Port(one.name, number) for one in _component_table.components() if one.role != "load_balancer" for number in one.local_ports),
-        *(Port("etcd", number, host["address"]) for number in (2379, 2380)),
-        Port("etcd", 2379),
+        *(Port("etcd", number, host["address"]) for number in (ETCD_CLIENT, ETCD_PEER)),
+        Port("etcd", ETCD_CLIENT),
+        *(Port("etcd-events", number, host["address"]) for number in (EVENTS_CLIENT, EVENTS_PEER)),
+        Port("etcd-events", EVENTS_CLIENT),
         Port("kube-apiserver", api["port"], ALL),
         Port("kubelet", 10250, ALL),
         Port("flanneld", 8472, ALL, "udp"),

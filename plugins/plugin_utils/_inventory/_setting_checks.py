@@ -40,10 +40,35 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     yield from _flannel_problems(inventory)
     yield from _api_problems(inventory)
     yield from _log_problems(inventory)
+    yield from _events_problems(inventory)
 
 
 def _problem(name: str, *, reason: str, remedy: str = "") -> Problem:
     return Problem(place="all hosts", what=f"{name} {reason}", remedy=remedy or f"Correct {name}, in group_vars/all.yml")
+
+
+def masters_with_overrides(inventory: Inventory) -> list[str]:
+    """Masters whose flags decide in which etcd a resource is stored."""
+    return [host for host in inventory.masters if "etcd-servers-overrides" in inventory.of(host, "masters_api_server_flags", {})]
+
+
+def _events_problems(inventory: Inventory) -> Iterator[Problem]:
+    chosen = inventory.setting("cluster_events_store")
+    if chosen == "separate" and (masters := masters_with_overrides(inventory)):
+        yield Problem(
+            hosts=tuple(masters),
+            what="masters_api_server_flags has etcd-servers-overrides, so the API servers would not use the etcd of cluster_events_store",
+            remedy="Remove this flag, or set cluster_events_store to shared",
+        )
+    for host in inventory.etcd:
+        events = inventory.of(host, "etcd_events_directory", "/var/lib/etcd-events").rstrip("/")
+        data = inventory.of(host, "etcd_data_directory", "/var/lib/etcd").rstrip("/")
+        if events in (data, inventory.of(host, "etcd_log_directory", "").rstrip("/")) or events.startswith(f"{data}/member"):
+            yield Problem(
+                hosts=(host,),
+                what=f"etcd_events_directory is {show(events)}, where the other etcd has its data",
+                remedy="Give etcd_events_directory a folder of its own",
+            )
 
 
 def _log_problems(inventory: Inventory) -> Iterator[Problem]:

@@ -35,8 +35,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._mod
 
 CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane:NoSchedule"
 LOOPBACK = "127.0.0.1"
-ETCD_CLIENT_PORT = 2379
-ETCD_PEER_PORT = 2380
 DNS_INDEX = 10  # by convention the DNS Service has the tenth address of the service network
 STACKED = "stacked"
 EXTERNAL = "external"
@@ -148,6 +146,8 @@ class Topology:
     etcd: tuple[str, ...]
     etcd_urls: Mapping[str, str]
     etcd_initial_cluster: str
+    etcd_events_urls: Mapping[str, str]
+    etcd_events_initial_cluster: str
     etcd_spares: tuple[str, ...]
     etcd_replaced: Mapping[str, str]
     expelled: Mapping[str, str]
@@ -187,9 +187,11 @@ def topology(inventory: Inventory) -> Topology:
     unused_spares = set(inventory.etcd_spares).difference(masters, inventory.workers, etcd)
     chosen = inventory.setting("cluster_size")
     scale = _scale.grown(inventory.scale, nodes=len(inventory.nodes), in_pools=_pool_checks.maximum(inventory), chosen=chosen)
+    by_size = _size_table.settings(size=scale.size, without_pools=scale.without_pools, masters=len(masters))
+    events = etcd if _separates_events(inventory, by_size) else ()
     return Topology(
         scale=scale,
-        by_size=_size_table.settings(size=scale.size, without_pools=scale.without_pools, masters=len(masters)),
+        by_size=by_size,
         room_for_nodes=_setting_checks.room_for_nodes(inventory),
         is_new=inventory.is_new,
         name=inventory.setting("cluster_name"),
@@ -213,14 +215,16 @@ def topology(inventory: Inventory) -> Topology:
         networks={"pods": inventory.setting("cluster_pod_network"), "services": str(services)},
         services={"api": str(services[1]), "dns": str(services[DNS_INDEX])},
         api=_api(inventory, service=str(services[1])),
-        hosts={host: _host(inventory, host, programs=directory) for host in inventory.hosts},
+        hosts={host: _host(inventory, host, programs=directory, events=host in events) for host in inventory.hosts},
         leaving={
             host: dataclasses.replace(_host(inventory, host, programs=directory), kinds=kinds) for host, kinds in inventory.leaving.items()
         },
         in_use=tuple(host for host in inventory.hosts if host not in unused_spares),
         etcd=tuple(etcd),
-        etcd_urls={host: f"https://{inventory.address(host)}:{ETCD_CLIENT_PORT}" for host in etcd},
-        etcd_initial_cluster=",".join(f"{host}={_peer_url(inventory, host)}" for host in etcd),
+        etcd_urls={host: _url(inventory, host, _ports.ETCD_CLIENT) for host in etcd},
+        etcd_initial_cluster=",".join(f"{host}={_url(inventory, host, _ports.ETCD_PEER)}" for host in etcd),
+        etcd_events_urls={host: _url(inventory, host, _ports.EVENTS_CLIENT) for host in events},
+        etcd_events_initial_cluster=",".join(f"{host}={_url(inventory, host, _ports.EVENTS_PEER)}" for host in events),
         etcd_spares=tuple(inventory.etcd_spares),
         etcd_replaced=dict(inventory.etcd_replaced),
         expelled={one.host: str(one) for one in inventory.expulsions},
@@ -229,6 +233,14 @@ def topology(inventory: Inventory) -> Topology:
         workers=tuple(inventory.workers),
         nodes=tuple(inventory.nodes),
     )
+
+
+def _separates_events(inventory: Inventory, by_size: Mapping[str, Any]) -> bool:
+    """Whether the hosts of etcd run a second one for Events."""
+    chosen: str = inventory.setting("cluster_events_store")
+    if chosen == "auto" and inventory.scale.events_by_size and not _setting_checks.masters_with_overrides(inventory):
+        chosen = by_size["cluster_events_store"]
+    return chosen == "separate"
 
 
 def _prefixes(inventory: Inventory, *, store: str) -> dict[str, str]:
@@ -272,14 +284,15 @@ def _api(inventory: Inventory, *, service: str) -> Api:
     )
 
 
-def _peer_url(inventory: Inventory, host: str) -> str:
-    return f"https://{inventory.address(host)}:{ETCD_PEER_PORT}"
+def _url(inventory: Inventory, host: str, port: int) -> str:
+    return f"https://{inventory.address(host)}:{port}"
 
 
-def _host(inventory: Inventory, host: str, *, programs: str) -> Host:
+def _host(inventory: Inventory, host: str, *, programs: str, events: bool = False) -> Host:
     member, master, worker = host in inventory.etcd, host in inventory.masters, inventory.is_worker(host)
     kinds = {
         "etcd": member,
+        "etcd_events": events,
         "etcd_spare": host in inventory.etcd_spares,
         "master": master,
         "node": master or worker,
@@ -297,7 +310,7 @@ def _host(inventory: Inventory, host: str, *, programs: str) -> Host:
         address=inventory.address(host),
         address_is_set=bool(inventory.of(host, "node_address", "")),
         outside=_outside(inventory, host),
-        peer_url=_peer_url(inventory, host),
+        peer_url=_url(inventory, host, _ports.ETCD_PEER),
         kinds=tuple(kind for kind, applies in kinds.items() if applies),
         zone=inventory.of(host, "node_zone", ""),
         region=inventory.of(host, "node_region", ""),

@@ -23,6 +23,7 @@ HOST_PATHS = (
     "cluster_binaries_directory",
     "container_runtime_archives",
     "etcd_data_directory",
+    "etcd_events_directory",
     "etcd_log_directory",
     "etcd_restore_path",
     "etcd_snapshot_directory",

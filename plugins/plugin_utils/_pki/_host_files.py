@@ -76,6 +76,7 @@ CERTIFICATES: Mapping[str, Mapping[str, str]] = {
 
 READERS: Mapping[str, Mapping[str, tuple[str, ...]]] = {
     "etcd": {ETCD: (MEMBER_CA,)},
+    "etcd_events": {"etcd-events": (MEMBER_CA,)},
     "master": {
         API_SERVER: (ETCD_CA, KUBERNETES_CA, SIGNING_KEY, PUBLIC_KEYS, ENCRYPTION_CONFIG),
         "kube-controller-manager": (KUBERNETES_CA, CONTROLLER_SIGNING_KEY),

@@ -82,6 +82,9 @@ def survey(topology: Topology, observations: Mapping[str, Observation], *, conne
     masters = [name for name in topology["masters"] if name in observations]
     recorded = {pool for name in masters for pool in _pool_secrets.recorded(observations[name]).get("token_versions", ())}
     former_pools = sorted(recorded.difference(topology["pools"]))
+    members = [name for name in topology["etcd"] if name in observations]
+    events = [name for name in members if "etcd_events" in topology["hosts"][name]["kinds"]]
+    former_events = [] if events else [name for name in members if _rollout_plan.EVENTS in observations[name]["components"]]
     return _model.Survey(
         hosts=list(observations),
         to_compare=list(observations),
@@ -91,7 +94,11 @@ def survey(topology: Topology, observations: Mapping[str, Observation], *, conne
         with_quorum=with_quorum,
         other_version=[name for name, one in observations.items() if runs_other_version(one, topology["versions"])],
         prepare_system=[name for name, one in observations.items() if _needs_preparation(topology["hosts"][name], one)],
-        with_options=[name for name in topology["etcd"] if name in observations and _has_options(topology, name, observations[name])],
+        with_options=[name for name in members if _has_options(topology, name, observations[name])],
+        # An API server that the run does not restart would still need it.
+        with_events=events or (former_events if masters == list(topology["masters"]) else []),
+        running_events=[name for name in events if (observations[name].get("etcd_events") or {}).get("quorum")],
+        former_events=former_events,
         reboot_interrupted=[name for name, one in observations.items() if has_reboot_record(one)],
         # Otherwise new machines could get a kubelet that is newer than an API server, or the address of a master that does not run yet.
         pool_master=masters[:1] if topology["pools"] and masters == list(topology["masters"]) else [],
@@ -121,7 +128,7 @@ def _has_options(topology: Topology, name: str, observation: Observation) -> boo
     """A host that only runs etcd has no other kinds than its options. It may still run a component of an option that was turned off."""
     kinds = set(topology["hosts"][name]["kinds"])
     running = set(observation["components"]) & set(topology["components"])
-    return "node" not in kinds and bool((kinds | running) - {"etcd", "etcd_spare"})
+    return "node" not in kinds and bool((kinds | running) - {"etcd", "etcd_events", "etcd_spare", _rollout_plan.EVENTS})
 
 
 def programs(lacking: Sequence[str], *, in_use: bool) -> _model.Programs:
@@ -140,6 +147,10 @@ def changes(topology: Topology, plans: Mapping[str, HostPlan], *, store_network:
         hosts=hosts,
         bootstrap_etcd=those(lambda plan: plan.etcd == BOOTSTRAP),
         start_etcd=those(lambda plan: plan.etcd == START),
+        bootstrap_events=those(lambda plan: plan.events == BOOTSTRAP),
+        start_events=those(lambda plan: plan.events == START),
+        protect_events=[name for name in store_network if "etcd_events" in topology["hosts"][name]["kinds"]],
+        remove_events=those(lambda plan: plan.events == _rollout_plan.REMOVE),
         store_network=store_network,
         change_snapshot_timer=those(lambda plan: plan.snapshot_timer),
         change_options=those(lambda plan: plan.options),
@@ -150,7 +161,7 @@ def changes(topology: Topology, plans: Mapping[str, HostPlan], *, store_network:
         resume_reboot=those(lambda plan: plan.rebooted and not plan.reboot),
         interrupt_etcd=[name for name in those(lambda plan: plan.reboot or plan.etcd == RESTART) if name in topology["etcd"]],
         interrupt_control_plane=[name for name in those(lambda plan: plan.interrupts_control_plane) if name in topology["masters"]],
-        need_order=those(lambda plan: plan.etcd in (_rollout_plan.JOIN, RESTART) or plan.interrupts_control_plane or plan.interrupts_node),
+        need_order=those(lambda plan: plan.needs_order),
     )
 
 
@@ -166,6 +177,8 @@ def order(steps: Sequence[RolloutStep], *, nodes: Sequence[str], starts_masters:
         steps=data,
         join_etcd=stage(_rollout_plan.JOIN_ETCD),
         restart_etcd=stage(_rollout_plan.RESTART_ETCD),
+        join_events=stage(_rollout_plan.JOIN_EVENTS),
+        restart_events=stage(_rollout_plan.RESTART_EVENTS),
         add_masters=nodes if starts_masters and servers.hosts else [],
         restart_api_servers=servers,
         restart_controllers=stage(_rollout_plan.RESTART_CONTROLLERS),
@@ -203,7 +216,7 @@ def healing(
 
 
 def replacement(
-    topology: Topology, control_planes: Mapping[str, Mapping[str, str]], *, voters: Collection[str], resumes: bool
+    topology: Topology, control_planes: Mapping[str, Mapping[str, str]], *, voters: Collection[str], resumes: bool, has_events: bool = False
 ) -> _model.Replacement:
     """The spares that join, and the masters whose API servers get their addresses.
 
@@ -212,12 +225,15 @@ def replacement(
         control_planes: the planned actions of each reachable master, without the spares.
         voters: the members that vote now.
         resumes: whether an interrupted run has recorded a replacement. Then each API server lacks the address of its spare already.
+        has_events: whether the etcd for Events has a quorum.
     """
     expected = {_rollout_plan.API_SERVER} if resumes else set()
     matching = [name for name in topology["masters"] if name in control_planes and set(control_planes[name]) <= expected]
     unreachable = [name for name in topology["masters"] if name not in control_planes]
+    spares = sorted(name for name in topology["etcd_replaced"].values() if name in topology["etcd"] and name not in voters)
     return _model.Replacement(
-        spares=sorted(name for name in topology["etcd_replaced"].values() if name in topology["etcd"] and name not in voters),
+        spares=spares,
+        join_events=spares if has_events else [],
         # None if a master is unreachable, because the other API servers are needed then.
         masters=[] if unreachable else matching,
         unreachable_masters=unreachable,

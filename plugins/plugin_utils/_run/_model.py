@@ -49,6 +49,9 @@ class Survey:
     other_version: Hosts = ()  # run a component in another version than the inventory wants
     prepare_system: Hosts = ()  # lack a command, or run a firewall
     with_options: Hosts = ()  # only run etcd, and have or want optional components
+    with_events: Hosts = ()  # their member of the etcd for Events is compared
+    running_events: Hosts = ()  # their member of it answers through the quorum
+    former_events: Hosts = ()  # run the etcd for Events, which the cluster no longer has
     reboot_interrupted: Hosts = ()
     pool_master: Hosts = ()  # one master, if the cluster has pools and all masters were observed
     former_pools: Sequence[str] = ()  # masters have them, but the inventory does not
@@ -71,6 +74,10 @@ class Changes:
     hosts: Mapping[str, HostPlan] = dataclasses.field(default_factory=dict)  # without the hosts that stay as they are
     bootstrap_etcd: Hosts = ()
     start_etcd: Hosts = ()
+    bootstrap_events: Hosts = ()
+    start_events: Hosts = ()
+    protect_events: Hosts = ()  # its members, if nodes have certificates of etcd
+    remove_events: Hosts = ()
     store_network: Hosts = ()
     change_snapshot_timer: Hosts = ()
     change_options: Hosts = ()
@@ -100,6 +107,8 @@ class Order:
     steps: Sequence[Mapping[str, Any]] = ()  # as the module rollout returns them
     join_etcd: Stage = Stage()
     restart_etcd: Stage = Stage()
+    join_events: Stage = Stage()
+    restart_events: Stage = Stage()
     add_masters: Hosts = ()  # nodes whose load balancers need the new masters before the others restart
     restart_api_servers: Stage = Stage()
     restart_controllers: Stage = Stage()
@@ -124,6 +133,7 @@ class Replacement:
     """The hosts that the playbook heal changes, and the masters that it leaves as they are."""
 
     spares: Hosts = ()
+    join_events: Hosts = ()  # the spares, if the etcd for Events has a quorum
     masters: Hosts = ()
     unreachable_masters: Hosts = ()
     differing_masters: Hosts = ()  # a restart would apply unrelated changes

@@ -21,6 +21,7 @@ def missing(planned: HostPlan, left: HostPlan) -> list[str]:
     uncordons = planned.cordoned or planned.drain or planned.replaces_runtime
     steps = {
         f"{planned.etcd} etcd": UNCHANGED not in (planned.etcd, left.etcd),
+        f"{planned.events} etcd-events": UNCHANGED not in (planned.events, left.events),
         "change the snapshot timer": planned.snapshot_timer and left.snapshot_timer,
         **{f"{action} {name}": name in still for actions, still in components for name, action in actions.items()},
         "reboot": bool(planned.reboot) and left.boot in ("", planned.boot),

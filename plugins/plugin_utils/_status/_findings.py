@@ -42,6 +42,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
 COMPONENT_CATEGORIES = {
     "api-load-balancer": LOAD_BALANCERS,
     "etcd": ETCD,
+    "etcd-events": ETCD,
     "etcd-snapshot": BACKUPS,
     "flanneld": NETWORK,
     "kube-apiserver": API,
@@ -63,7 +64,7 @@ def findings(facts: Facts) -> list[Finding]:
         return [Finding(BROKEN, INVENTORY, "the cluster is not built yet", playbook(facts, "site"), tuple(facts.hosts))]
     found = [*_unobserved(facts), *_stopped(facts), *_cut_off(facts), *_drift(facts)]
     # A problem is reported once, with its cause. So the next checks leave out the hosts that have been reported for their category.
-    for check, category in ((_etcd, ETCD), (_api, API), (_nodes, NODES), (_network, NETWORK)):
+    for check, category in ((_etcd, ETCD), (_events, ETCD), (_api, API), (_nodes, NODES), (_network, NETWORK)):
         reported = {host for one in found if one.state == BROKEN and category in (one.category, *one.also) for host in one.hosts}
         found += check(facts, reported)
     found += [*_addons(facts), *_upkeep.findings(facts)]
@@ -136,7 +137,7 @@ def _stopped(facts: Facts) -> Iterator[Finding]:
     for (component, state), names in grouped(stopped).items():
         category = COMPONENT_CATEGORIES.get(component, NODES)
         words = UNIT_STATES.get(state, f"does not run ({state})")
-        what = f"{component} {words} on {show_hosts(names)}{_margin(facts) if category == ETCD else ''}"
+        what = f"{component} {words} on {show_hosts(names)}{_margin(facts) if component == 'etcd' else ''}"
         # A node does not stay ready without its network or its load balancer.
         also = (NODES,) if category in (NETWORK, LOAD_BALANCERS) and unready.intersection(names) else ()
         yield Finding(BROKEN, category, what, ssh(facts, names, f"systemctl status {component}"), names, also=also)
@@ -223,6 +224,30 @@ def _unreachable_etcd(facts: Facts, reported: Collection[str], command: str) -> 
     elif not set(facts.topology["etcd"]) <= set(reported):
         what = f"there is no quorum, so the API does not work. {facts.etcd.problem}"
         yield Finding(BROKEN, ETCD, what, command, tuple(facts.topology["masters"]), also=(API,))
+
+
+def _events(facts: Facts, reported: Collection[str]) -> Iterator[Finding]:
+    """The etcd for Events. If the other one does not answer either, that comes first."""
+    members = {
+        name: one for name, one in facts.hosts.items() if "etcd_events" in facts.topology["hosts"][name]["kinds"] and not one.problem
+    }
+    built = {name: one for name, one in members.items() if "etcd-events" in one.units}
+    if missing := tuple(name for name in members if name not in built):
+        yield Finding(WARNING, ETCD, f"the etcd for Events is not built yet on {show_hosts(missing)}", playbook(facts, "site"), missing)
+    if not built or facts.etcd.problem:
+        return
+    if not facts.api.answers and not any(one.events_quorum for one in built.values()):
+        what = "the etcd for Events has no quorum, so no API server is ready. If site cannot start it, add -e cluster_events_store=shared"
+        yield Finding(BROKEN, ETCD, what, playbook(facts, "site"), tuple(facts.topology["masters"]), also=(API,))
+        return
+    troubled = [((one.events_trouble, one.events_quorum), name) for name, one in built.items() if name not in reported]
+    for (trouble, quorum), names in grouped(troubled).items():
+        # A member with a quorum reports only alarms.
+        command = playbook(facts, "maintain_etcd") if quorum else ssh(facts, names, "systemctl status etcd-events")
+        if trouble or not quorum:
+            yield Finding(
+                BROKEN, ETCD, f"etcd-events is not healthy on {show_hosts(names)}: {trouble or 'it does not answer'}", command, names
+            )
 
 
 def _api(facts: Facts, reported: Collection[str]) -> Iterator[Finding]:

@@ -68,6 +68,8 @@ class Host:
         silent: subnets of other nodes that do not answer it.
         confined: whether its pods get no answer from nodes that answer the host.
         obstacles: what other software has set up against its pods, a sentence each.
+        events_trouble: what its member of the etcd for Events reports; empty if it is healthy, or does not answer.
+        events_quorum: whether this member has a quorum.
     """
 
     login: str
@@ -87,6 +89,8 @@ class Host:
     silent: tuple[str, ...] = ()
     confined: bool = False
     obstacles: tuple[str, ...] = ()
+    events_trouble: str = ""
+    events_quorum: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -283,7 +287,7 @@ def host(result: Any, *, login: str, wanted: Mapping[str, Any], programs: Collec
     if not observation:
         return Host(login, problem=text(result.get("msg")) or "it returned nothing", unreachable=bool(result.get("unreachable")))
     etcd, files = observation.get("etcd") or {}, observation["files"]
-    network = observation["pod_network"] or {}
+    network, events = observation["pod_network"] or {}, observation.get("etcd_events") or {}
     return Host(
         login,
         units={name_of(name): text(one["unit"]["active"]) for name, one in observation["components"].items() if _should_run(one["unit"])},
@@ -292,7 +296,7 @@ def host(result: Any, *, login: str, wanted: Mapping[str, Any], programs: Collec
         keys={key: files[path]["digest"] for path, key in KEYS.items() if files.get(path)},
         reboot=bool((observation["reboot"] or {}).get("reasons")),
         clock_skew=observation.get("clock_skew", 0.0),
-        free=min([*observation["space"].values(), *([etcd["free"]] if etcd else [])], default=math.inf),
+        free=min([*observation["space"].values(), *(one["free"] for one in (etcd, events) if one)], default=math.inf),
         snapshot=newest_snapshot([etcd.get("snapshot")]),
         drift=tuple((name_of(name), text(lost)) for name, one in observation["components"].items() for lost in one.get("drift", ())),
         damage=tuple(map(text, _damage(observation, folders={*programs, CNI_FOLDER}))),
@@ -300,6 +304,8 @@ def host(result: Any, *, login: str, wanted: Mapping[str, Any], programs: Collec
         silent=tuple(map(text, network.get("silent", ()))),
         confined=bool(network.get("confined")),
         obstacles=tuple(_system_checks.obstacles(wanted, observation)) if network else (),
+        events_trouble=text(events.get("trouble")),
+        events_quorum=bool(events.get("quorum")),
     )
 
 

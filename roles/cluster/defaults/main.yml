@@ -22,6 +22,9 @@ cluster_service_network: 10.96.0.0/16
 # The number of nodes that the settings are chosen for. With 0 it is the largest that the inventory has had, with the maximum of its pools.
 cluster_size: 0
 
+# Where Events are stored: shared with all other objects, or in a separate etcd on the same hosts. With auto the size decides, except in older clusters.
+cluster_events_store: auto
+
 # Port of each API server, and of the load balancer on each node.
 cluster_api_port: 6443
 cluster_api_local_port: 7443

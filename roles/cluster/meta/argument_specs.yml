@@ -38,6 +38,13 @@ argument_specs:
           - With V(0) it is the largest number that the inventory has had, with the maximum of its pools.
         type: int
         default: 0
+      cluster_events_store:
+        description:
+          - Where Events are stored. V(shared) is the etcd of all other objects. V(separate) is a second etcd on the same hosts.
+          - With V(auto) the size of the cluster decides, unless C(pki/scale.json) lacks C(events_by_size). See docs/howto/events-etcd.md.
+        type: str
+        choices: [auto, shared, separate]
+        default: auto
       cluster_service_network:
         description: IPv4 network of the Services. The API has its first address, DNS its tenth.
         type: str

@@ -15,6 +15,12 @@
     tasks_from: plan
   when: __cluster_planned.etcd != 'unchanged' or __cluster_planned.snapshot_timer
 
+- name: Compare the member of the etcd for Events again
+  ansible.builtin.include_role:
+    name: quorate.kubernetes.etcd
+    tasks_from: plan_events
+  when: __cluster_planned.events != 'unchanged'
+
 - name: Compare the optional components again
   ansible.builtin.include_role:
     name: quorate.kubernetes.etcd

@@ -42,6 +42,16 @@ argument_specs:
           - Template of the unit. It is a file name in C(templates) of the role, or a path of your own.
         type: str
         default: etcd.service.j2
+      etcd_events_directory:
+        description:
+          - Folder of the data of the etcd for Events. See C(cluster_events_store).
+        type: path
+        default: /var/lib/etcd-events
+      etcd_events_unit_template:
+        description:
+          - Template of the unit of the etcd for Events. It is a file name in C(templates) of the role, or a path of your own.
+        type: str
+        default: etcd.service.j2
       etcd_ready_timeout:
         description:
           - Seconds to wait for a member to become ready.

@@ -11,7 +11,8 @@
   quorate.kubernetes.etcd_quorum:
     action: confirm
     name: "{{ inventory_hostname }}"
-    unit: etcd.service
+    unit: "{{ __etcd.unit }}"
+    endpoint: "{{ __etcd.local }}"
     endpoints: "{{ __etcd_other_endpoints }}"
     wait: "{{ etcd_ready_timeout }}"
     assume_healthy: ["{{ inventory_hostname }}"]

@@ -3,7 +3,8 @@
   quorate.kubernetes.etcd_quorum:
     action: restart
     name: "{{ inventory_hostname }}"
-    unit: etcd.service
+    unit: "{{ __etcd.unit }}"
+    endpoint: "{{ __etcd.local }}"
     endpoints: "{{ __etcd_other_endpoints }}"
     downtime: "{{ __etcd_downtime }}"
     assume_healthy: "{{ __etcd_previewed }}"

@@ -3,10 +3,12 @@
   quorate.kubernetes.etcd_member:
     name: "{{ inventory_hostname }}"
     peer_urls:
-      - "{{ __etcd_self.peer_url }}"
+      - "{{ __etcd_peer_url }}"
+    endpoint: "{{ __etcd.local }}"
     endpoints: "{{ __etcd_other_endpoints }}"
-    data_directory: "{{ etcd_data_directory }}"
-    log_directory: "{{ __etcd_log if etcd_log_directory else omit }}"
+    unit: "{{ __etcd.unit }}"
+    data_directory: "{{ __etcd_directory }}"
+    log_directory: "{{ __etcd_log if __etcd_log_directory else omit }}"
     members: "{{ cluster_topology.etcd }}"
     # A dead member that an interrupted replacement has not removed yet.
     replaces: "{{ cluster_topology.etcd_replaced | reject('in', cluster_topology.etcd) | list }}"
@@ -27,6 +29,7 @@
 - name: Promote the learner once it has caught up
   quorate.kubernetes.etcd_member:
     name: "{{ inventory_hostname }}"
+    endpoint: "{{ __etcd.local }}"
     endpoints: "{{ __etcd_other_endpoints }}"
     members: "{{ cluster_topology.etcd }}"
     assume_healthy: ["{{ inventory_hostname }}"]

@@ -7,10 +7,11 @@
   quorate.kubernetes.etcd_member:
     name: "{{ inventory_hostname }}"
     peer_urls:
-      - "{{ __etcd_self.peer_url }}"
+      - "{{ __etcd_peer_url }}"
+    endpoint: "{{ __etcd.local }}"
     endpoints: "{{ __etcd_other_endpoints }}"
     members: "{{ cluster_topology.etcd }}"
-  when: __etcd_self.peer_url not in (etcd_before_restart.cluster | default({})).members | default([]) | map(attribute='peer_urls') | flatten
+  when: __etcd_peer_url not in (etcd_before_restart.cluster | default({})).members | default([]) | map(attribute='peer_urls') | flatten
 
 - name: Restart the member
   quorate.kubernetes.components:

@@ -1,4 +1,9 @@
 ---
+- name: Check the etcd for Events
+  ansible.builtin.include_tasks: check_events.yml
+  # Check mode has not started its members.
+  when: cluster_topology.etcd_events_urls | length > 0 and not ansible_check_mode
+
 - name: Run the hook before_host
   ansible.builtin.include_role:
     name: quorate.kubernetes.cluster
@@ -7,9 +12,16 @@
     __cluster_hook: before_host
     hook_step: restart_api_servers
 
+# If the etcd for Events is given up because it has lost its quorum, no API server is ready. The restart of one that is not makes nothing worse.
+- name: Ask whether this API server is ready
+  quorate.kubernetes.api_servers_info:
+    servers: {own: "{{ __masters_local }}"}
+  when: lookup('quorate.kubernetes.plan', 'survey.former_events') | length > 0
+  register: __masters_own
+
 - name: Wait until all other API servers are ready
   ansible.builtin.import_tasks: wait_for_others.yml
-  when: masters_plan.actions.get('kube-apiserver') == 'restart'
+  when: masters_plan.actions.get('kube-apiserver') == 'restart' and not __masters_own.servers.own | default('')
 
 # The control node renders the definition in vars/main/components.yml again. On the host, plugins/module_utils/_components/_apply.py writes the unit
 # and its files, and restarts the component.

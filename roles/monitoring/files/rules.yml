@@ -5,7 +5,7 @@ groups:
     rules:
       - alert: TargetDown
         expr: >-
-          up{job!="etcd"} == 0
+          up{job!~"etcd|etcd-events"} == 0
         for: 5m
         labels:
           severity: warning
@@ -61,22 +61,22 @@ groups:
     rules:
       - alert: EtcdMemberDown
         expr: >-
-          up{job="etcd"} == 0
+          up{job=~"etcd|etcd-events"} == 0
         # With intervals of 30 seconds for scraping and for rules, it fires within 3 minutes.
         for: 90s
         labels:
           severity: critical
         annotations:
-          summary: "The member of etcd on {{ $labels.instance }} does not answer."
+          summary: "The member of {{ $labels.job }} on {{ $labels.instance }} does not answer."
           runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#etcdmemberdown
       - alert: EtcdNoQuorum
         expr: >-
-          sum(up{job="etcd"}) <= count(up{job="etcd"}) / 2 or max(etcd_server_has_leader) == 0
+          sum by (job) (up{job=~"etcd|etcd-events"}) <= count by (job) (up) / 2 or max by (job) (etcd_server_has_leader) == 0
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "etcd has no quorum. The API does not work."
+          summary: "{{ $labels.job }} has no quorum. The API does not work."
           runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#etcdnoquorum
       - alert: EtcdLeaderChanges
         expr: >-
@@ -103,7 +103,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The database of etcd on {{ $labels.instance }} has used 80 % of its quota."
+          summary: "The database of {{ $labels.job }} on {{ $labels.instance }} has used 80 % of its quota."
           runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#etcddatabasefull
       - alert: EtcdSnapshotOld
         expr: >-

@@ -13,3 +13,10 @@
     name: quorate.kubernetes.etcd
     tasks_from: check_quorum
   when: "'etcd' in __reboot_kinds"
+
+- name: Check the same for the etcd for Events
+  ansible.builtin.include_role:
+    name: quorate.kubernetes.etcd
+    tasks_from: check_quorum
+  vars: {__etcd_instance: events}
+  when: __reboot_has_events

@@ -5,3 +5,4 @@ __reboot_boot_command: cat /proc/sys/kernel/random/boot_id && cut -d' ' -f22 /pr
 __reboot_record: /var/lib/quorate/reboot
 
 __reboot_kinds: "{{ cluster_topology.hosts[inventory_hostname].kinds }}"
+__reboot_has_events: "{{ 'etcd_events' in __reboot_kinds and 'etcd-events' in ansible_facts.host_observation.components }}"

@@ -1,4 +1,9 @@
 ---
+- name: Remove the etcd for Events
+  ansible.builtin.include_role:
+    name: quorate.kubernetes.etcd
+    tasks_from: remove_events
+
 - name: Back up the data of etcd
   ansible.builtin.import_role:
     name: quorate.kubernetes.etcd

@@ -13,6 +13,15 @@
         endpoints: "{{ __reset_etcd_endpoints }}"
         force: "{{ reset_force }}"
         state: absent
+
+    - name: Remove the member of the etcd for Events
+      quorate.kubernetes.etcd_member:
+        name: "{{ inventory_hostname }}"
+        endpoint: ""
+        endpoints: "{{ __reset_staying_etcd | map('extract', cluster_topology.etcd_events_urls) | list }}"
+        force: "{{ reset_force }}"
+        state: absent
+      when: cluster_topology.etcd_events_urls | length > 0 and 'etcd-events' in ansible_facts.host_observation.components
   # With reset_force the host is reset even if the other members do not answer or have no quorum.
   rescue:
     - name: Stop without reset_force

@@ -87,6 +87,15 @@ class Host:
             "space": dict.fromkeys(("/opt", "/var/lib", "/etc"), FREE),
             "unmanaged_services": [],
         }
+        if given.get("etcd_events_directory"):
+            runs = "etcd-events" in state["components"]
+            observation["etcd_events"] = {
+                "free": FREE,
+                "data": runs,
+                "cluster": "2" if runs else None,
+                "trouble": "" if runs else None,
+                "quorum": runs,
+            }
         return {"ansible_facts": {"host_observation": observation}}
 
     def artifacts(self, given):
@@ -243,6 +252,9 @@ class Host:
 
     def etcd_quorum(self, given):
         return {"allowed": True, "explanation": "", "leader": self.name == "m1", "cluster": self.etcd_info(given)}
+
+    def etcd_member(self, _given):
+        return {"plan": [], "initial_cluster": ""}
 
     def etcd_downgrade(self, _given):
         return {}

@@ -133,10 +133,23 @@ def test_settings_follow_the_size_and_stay(cluster):
     added = cluster.add_workers(90)
     preview = cluster.playbook("site", "--check", "--diff", "--limit=m1").ok()
     assert "the settings are those for up to 200 nodes" in preview.output
-    assert not (cluster.inventory / "pki/scale.json").exists()
+    assert json.loads((cluster.inventory / "pki/scale.json").read_text())["size"] == 100
     sent = units(cluster.playbook("site", "--limit=m1").ok())
     expected = ("--kube-api-qps=500", "--kube-api-burst=77", "--max-requests-inflight=440", "qps: 100", "8589934592", "gc_thresh3 = 100000")
     assert [text for text in expected if text not in sent] == []
     assert "goaway" not in sent
     del cluster.groups["workers"][added[-1]]
     assert cluster.playbook("site", "--limit=m1").ok().changed == []
+
+
+def test_etcd_for_events_runs_whenever_an_api_server_needs_it(cluster):
+    def changed(run):
+        names = [one["name"] for _name, module, arguments in run.calls if module == "components" for one in arguments["components"]]
+        return list(dict.fromkeys(names))
+
+    cluster.variables["cluster_events_store"] = "separate"
+    assert changed(cluster.playbook("site", "--limit=m1").ok()) == ["etcd-events", "kube-apiserver"]
+    assert cluster.playbook("site", "--limit=m1").ok().changed == []
+    cluster.variables["cluster_events_store"] = "shared"
+    assert changed(cluster.playbook("site", "--limit=m1").ok()) == ["kube-apiserver", "etcd-events"]
+    assert "etcd-events" not in cluster.host("m1").state["components"]

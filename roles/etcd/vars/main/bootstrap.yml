@@ -11,5 +11,5 @@ __etcd_bootstrap:
     ETCD_INITIAL_CLUSTER: "{{ etcd_joining.initial_cluster | default('') }}"
   new:
     ETCD_INITIAL_CLUSTER_STATE: new
-    ETCD_INITIAL_CLUSTER_TOKEN: "{{ etcd_bootstrap_plan.hosts[inventory_hostname].token | default('') }}"
-    ETCD_INITIAL_CLUSTER: "{{ cluster_topology.etcd_initial_cluster }}"
+    ETCD_INITIAL_CLUSTER_TOKEN: "{{ (etcd_events_bootstrap_plan if __etcd_is_events else etcd_bootstrap_plan).hosts[inventory_hostname].token | default('') }}"
+    ETCD_INITIAL_CLUSTER: "{{ cluster_topology[__etcd.initial_cluster] }}"

@@ -4,30 +4,30 @@ __etcd_self: "{{ cluster_topology.hosts[inventory_hostname] }}"
 # Downtime is accepted only if the cluster has no more voters than the inventory has members.
 __etcd_downtime: "{{ cluster_topology.etcd | length if etcd_accept_downtime | bool else 0 }}"
 
-__etcd_log: "{{ etcd_log_directory or etcd_data_directory ~ '/member' }}/wal"
+__etcd_log: "{{ __etcd_log_directory or __etcd_directory ~ '/member' }}/wal"
 
-__etcd_other_endpoints: "{{ cluster_topology.etcd | reject('equalto', inventory_hostname) | map('extract', cluster_topology.etcd_urls) | list }}"
+__etcd_other_endpoints: "{{ cluster_topology.etcd | reject('equalto', inventory_hostname) | map('extract', cluster_topology[__etcd.urls]) | list }}"
 
 # Other members that a real run has started, joined or restarted before it comes to this host. Check mode has not.
 __etcd_previewed: "{{ __etcd_earlier | select('in', cluster_topology.etcd) | list }}"
-__etcd_earlier: "{{ lookup('quorate.kubernetes.plan', 'changes.start_etcd') + __etcd_joined + __etcd_before if ansible_check_mode else [] }}"
+__etcd_earlier: "{{ lookup('quorate.kubernetes.plan', __etcd.started) + __etcd_joined + __etcd_before if ansible_check_mode else [] }}"
 __etcd_joined: "{{ [] if inventory_hostname in __etcd_joining else __etcd_joining }}"
-__etcd_joining: "{{ lookup('quorate.kubernetes.plan', 'order.join_etcd.hosts') }}"
+__etcd_joining: "{{ lookup('quorate.kubernetes.plan', __etcd.joining) }}"
 __etcd_before: "{{ ansible_play_hosts_all[: ansible_play_hosts_all.index(inventory_hostname)] }}"
 
 # etcd creates the log under a temporary name beside its final path and renames it. So the parent folder has to belong to etcd.
 __etcd_directories: "{{ __etcd_possible_directories | selectattr('path') | list }}"
 __etcd_possible_directories:
-  - {path: "{{ etcd_data_directory }}", mode: "0700", owner: etcd}
-  - {path: "{{ etcd_log_directory }}", mode: "0700", owner: etcd}
+  - {path: "{{ __etcd_directory }}", mode: "0700", owner: etcd}
+  - {path: "{{ __etcd_log_directory }}", mode: "0700", owner: etcd}
 
 __etcd_components:
-  - name: etcd
-    unit_template: "{{ etcd_unit_template }}"
+  - name: "{{ __etcd.name }}"
+    unit_template: "{{ etcd_events_unit_template if __etcd_is_events else etcd_unit_template }}"
     user: etcd
     directories: "{{ __etcd_directories }}"
     files:
-      - path: /etc/etcd/bootstrap.env
+      - path: "{{ __etcd.bootstrap }}"
         template: bootstrap.env.j2
         mode: "0600"
         owner: etcd
@@ -36,7 +36,7 @@ __etcd_components:
       - /etc/etcd/pki/ca.crt
     ready:
       # data_corruption fails on every member while one has the alarm CORRUPT, even a removed one. The module etcd_quorum checks this alarm.
-      url: "https://127.0.0.1:2379/readyz?exclude=data_corruption"
+      url: "{{ __etcd.local }}/readyz?exclude=data_corruption"
       ca: /etc/etcd/pki/ca.crt
       certificate: /etc/etcd/pki/operator.crt
       key: /etc/etcd/pki/operator.key

@@ -1,14 +1,14 @@
 ---
 __etcd_flags:
   name: "{{ inventory_hostname }}"
-  data-dir: "{{ etcd_data_directory }}"
-  wal-dir: "{{ __etcd_log if etcd_log_directory else None }}"
-  listen-client-urls: "https://{{ __etcd_self.address }}:2379,https://127.0.0.1:2379"
-  advertise-client-urls: "https://{{ __etcd_self.address }}:2379"
-  listen-peer-urls: "{{ __etcd_self.peer_url }}"
-  initial-advertise-peer-urls: "{{ __etcd_self.peer_url }}"
+  data-dir: "{{ __etcd_directory }}"
+  wal-dir: "{{ __etcd_log if __etcd_log_directory else None }}"
+  listen-client-urls: "https://{{ __etcd_self.address }}:{{ __etcd.ports.client }},{{ __etcd.local }}"
+  advertise-client-urls: "https://{{ __etcd_self.address }}:{{ __etcd.ports.client }}"
+  listen-peer-urls: "{{ __etcd_peer_url }}"
+  initial-advertise-peer-urls: "{{ __etcd_peer_url }}"
   # HTTPS needs a client certificate of the CA of etcd, which opens the whole database. So the metrics proxy of this host reads plain HTTP.
-  listen-metrics-urls: "{{ 'http' if 'node_metrics' in __etcd_self.kinds else 'https' }}://127.0.0.1:2381"
+  listen-metrics-urls: "{{ 'http' if 'node_metrics' in __etcd_self.kinds else 'https' }}://127.0.0.1:{{ __etcd.ports.metrics }}"
   client-cert-auth: true
   cert-file: /etc/etcd/pki/server.crt
   key-file: /etc/etcd/pki/server.key

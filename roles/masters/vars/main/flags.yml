@@ -33,6 +33,7 @@ __masters_api_server_flags:
   etcd-certfile: /etc/kubernetes/kube-apiserver/etcd-client.crt
   etcd-keyfile: /etc/kubernetes/kube-apiserver/etcd-client.key
   etcd-servers: "{{ cluster_topology.etcd_urls.values() | list }}"
+  etcd-servers-overrides: "{{ '/events#' ~ cluster_topology.etcd_events_urls.values() | join(';') if cluster_topology.etcd_events_urls else None }}"
   kubelet-certificate-authority: /etc/kubernetes/pki/ca.crt
   kubelet-client-certificate: /etc/kubernetes/kube-apiserver/kubelet-client.crt
   kubelet-client-key: /etc/kubernetes/kube-apiserver/kubelet-client.key

@@ -57,3 +57,47 @@ def test_read_only_folder_keeps_working(store):
     make_keys(store)
     with mock.patch.object(_local, "write_private", side_effect=_local.LocalError("Read-only file system")):
         assert _scale_record.record(store, topology(store, cluster_size=2000), apply=True) == []
+
+
+OWN_OVERRIDES = {"masters_api_server_flags": {"etcd-servers-overrides": "/events#https://192.0.2.99:2379"}}
+
+
+@pytest.mark.parametrize(
+    ("is_new", "settings", "separate"),
+    [
+        (True, {"cluster_size": 200}, False),
+        (True, {"cluster_size": 201}, True),
+        (True, {"cluster_size": 201, "cluster_events_store": "shared"}, False),
+        (True, {"cluster_size": 201, **OWN_OVERRIDES}, False),
+        (False, {"cluster_size": 5000}, False),
+        (False, {"cluster_events_store": "separate"}, True),
+    ],
+    ids=str,
+)
+def test_only_a_new_cluster_gets_an_etcd_for_events_as_it_grows(store, is_new, settings, separate):
+    if is_new:
+        _scale_record.record(store, topology(store), apply=True)
+    make_keys(store)
+    found = topology(store, **settings)
+    members = [name for name, host in found["hosts"].items() if "etcd_events" in host["kinds"]]
+    assert members == list(found["etcd_events_urls"]) == (found["etcd"] if separate else [])
+
+
+def test_record_without_events_by_size_opens(store, tmp_path):
+    make_keys(store)
+    (tmp_path / "pki/scale.json").write_text('{"size": 2000, "without_pools": 100, "pod_network": "10.244.0.0/14"}')
+    found = topology(store)
+    assert (found["scale"]["size"], found["etcd_events_urls"]) == (2000, {})
+    assert _scale_record.record(store, found, apply=True) == []
+
+
+@pytest.mark.parametrize(
+    ("settings", "named"),
+    [
+        ({"cluster_events_store": "separate", **OWN_OVERRIDES}, "etcd-servers-overrides"),
+        ({"etcd_events_directory": "/var/lib/etcd/"}, "other etcd"),
+    ],
+    ids=str,
+)
+def test_etcd_for_events_that_cannot_work_is_refused(settings, named):
+    assert {named in problem.what for problem in _topology.problems(inventory(**settings))} == {True}

@@ -7,7 +7,12 @@ from typing import Optional
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._bootstrap_plan import Observation, decide, parse_bootstrap
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._bootstrap_plan import (
+    Observation,
+    decide,
+    decide_for_events,
+    parse_bootstrap,
+)
 
 CLUSTER = "m1=https://192.0.2.1:2380,m2=https://192.0.2.2:2380,m3=https://192.0.2.3:2380"
 OTHER = CLUSTER.replace("192.0.2.3", "192.0.2.33")
@@ -253,3 +258,22 @@ LOOKS_EMPTY = dataclasses.replace(HEALTHY_A, data=False, cluster_id="")
 def test_healthy_members_whose_directory_looks_empty(hosts: list[Optional[Observation]], actions: str) -> None:
     decided = decide({f"m{number}": one for number, one in enumerate(hosts)})
     assert " ".join(one.action for one in decided.values()) == actions
+
+
+@pytest.mark.parametrize(
+    ("hosts", "actions", "advice"),
+    [
+        pytest.param([FRESH, FRESH, FRESH], "bootstrap bootstrap bootstrap", "", id="new"),
+        pytest.param([HEALTHY_A, DATA_LOST, UNOBSERVED], "keep join", "", id="data lost"),
+        pytest.param([FRESH, FRESH, UNOBSERVED], "refuse refuse", "m3 could not be observed", id="new, with a limit"),
+        pytest.param([HEALTHY_A, HEALTHY_A, HEALTHY_B], "refuse refuse refuse", "Only the Events are lost", id="two clusters"),
+        pytest.param(
+            [BOOTSTRAPPING_OTHER_ADDRESSES, FRESH, FRESH], "refuse bootstrap bootstrap", "Only the Events are lost", id="start over"
+        ),
+    ],
+)
+def test_etcd_for_events_never_leads_to_a_reset(hosts, actions, advice):
+    found = decide_for_events(dict(zip(("m1", "m2", "m3"), hosts)), initial_cluster=CLUSTER, token="one")
+    assert " ".join(one.action for one in found.values()) == actions
+    assert advice in found["m1"].problem
+    assert "reset" not in found["m1"].problem

@@ -18,6 +18,7 @@ DEFAULTS: dict[str, Any] = {
     "cluster_version": "1.37.1",
     "cluster_hooks": {},
     "cluster_size": 0,
+    "cluster_events_store": "auto",
     "cluster_versions": {},
     "cluster_pod_network": "10.244.0.0/16",
     "cluster_service_network": "10.96.0.0/16",

@@ -361,3 +361,37 @@ def test_drift_and_the_network_of_pods(changes: dict[str, Any], expected: list[s
 def test_pod_network_that_fills_up(room: int, warns: bool) -> None:
     found = shown({"wanted": {"room_for_nodes": room, "networks": {"pods": "10.244.0.0/21"}}})
     assert found == [f"w network: 6 nodes use the pod network 10.244.0.0/21, which has room for {room} and cannot grow"] * warns
+
+
+MEMBER = units(["etcd", "etcd_events", "master", "node", "containerd"])
+HEALTHY_EVENTS = {**MEMBER, "events_quorum": True}
+
+
+@pytest.mark.parametrize(
+    ("others", "m3", "servers", "expected"),
+    [
+        (HEALTHY_EVENTS, HEALTHY_EVENTS, {}, []),
+        (HEALTHY_EVENTS, {}, {}, ["w etcd: the etcd for Events is not built yet on m3"]),
+        (HEALTHY_EVENTS, MEMBER, {}, ["b etcd: etcd-events is not healthy on m3: it does not answer"]),
+        (HEALTHY_EVENTS, {"units": {**MEMBER["units"], "etcd-events": "failed"}}, {}, ["b etcd: etcd-events has failed on m3"]),
+        (
+            HEALTHY_EVENTS,
+            {**HEALTHY_EVENTS, "events_trouble": "ALARM NOSPACE"},
+            {},
+            ["b etcd: etcd-events is not healthy on m3: ALARM NOSPACE"],
+        ),
+        (
+            MEMBER,
+            MEMBER,
+            dict.fromkeys(MASTERS, "it answers 500"),
+            ["b etcd: the etcd for Events has no quorum, so no API server is ready"],
+        ),
+    ],
+)
+def test_etcd_for_events(others, m3, servers, expected):
+    found = facts(hosts={"m1": others, "m2": others, "m3": m3}, servers=servers)
+    hosts = {
+        name: {**one, "kinds": [*one["kinds"], "etcd_events"]} if name in MASTERS else one for name, one in found.topology["hosts"].items()
+    }
+    found = _findings.findings(dataclasses.replace(found, topology={**found.topology, "hosts": hosts}))
+    assert [f"{one.state[0]} {one.category}: {one.what}".partition(". ")[0] for one in found] == expected

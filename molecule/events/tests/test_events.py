@@ -1,0 +1,181 @@
+"""The etcd for Events. Each test continues from the state that the previous one left."""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+import uuid
+
+import pytest
+
+from tests.cluster.availability import assert_available
+from tests.cluster.etcd import all_voters, cluster_id, endpoint_status, member_ids, member_roles
+from tests.cluster.hosts import run_command, start_times
+from tests.cluster.lab_command import run_lab_command
+from tests.cluster.monitor import HealthCheck
+from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
+from tests.cluster.wait import wait_until
+
+MASTERS = ["m1", "m2", "m3"]
+DATA = "/var/lib/etcd-events"
+EVENTS = "/api/v1/namespaces/default/events"
+OPERATOR = "--cert=/etc/etcd/pki/operator.crt --key=/etc/etcd/pki/operator.key"
+CLIENT = "etcdctl --cacert=/etc/etcd/pki/ca.crt --endpoints=https://127.0.0.1:2382"
+
+
+@pytest.fixture(scope="module")
+def settings():
+    """What the tests have added to the inventory so far."""
+    return {"cluster_events_store": "separate"}
+
+
+@pytest.fixture
+def play(inventory, settings):
+    def run(name, *arguments, **once):
+        return run_playbook(name, f"--extra-vars={json.dumps({**settings, **once})}", *arguments, inventory=inventory)
+
+    return run
+
+
+@pytest.fixture
+def eventsctl(hosts):
+    return lambda name, *words: run_command(hosts[name], f"{CLIENT} {OPERATOR} {shlex.join(words)}")
+
+
+@pytest.fixture
+def available(api, addresses, etcd_client):
+    members = {name: HealthCheck(f"https://{addresses[name]}:2382/livez", context=etcd_client) for name in MASTERS}
+    return assert_available(api, addresses, through="m1", servers=MASTERS, etcd=members)
+
+
+def new_event(api) -> str:
+    name = uuid.uuid4().hex
+    event = {"metadata": {"name": name}, "involvedObject": {"kind": "Pod", "name": "one", "namespace": "default"}}
+    wait_until("a new Event", lambda: api.request(EVENTS, method="POST", body=event).status in (201, 409), within=30)
+    return name
+
+
+def has(client, event) -> bool:
+    return event in client("m1", "get", f"/registry/events/default/{event}", "--keys-only")
+
+
+def test_preview_shows_it_and_starts_nothing(play, hosts):
+    output = assert_ok(play("site", "--check", "--diff")).output
+    assert "etcd-events.service" in output
+    assert "--etcd-servers-overrides=/events#https://" in output
+    assert not hosts["m1"].file(DATA).exists
+
+
+def test_some_of_the_members_do_not_bootstrap_it(play, hosts):
+    run = play("site", "--limit=m1,m2")
+    assert "m3 could not be observed" in run.flat_output, run.last_lines
+    assert not hosts["m1"].file(DATA).exists
+
+
+def test_running_cluster_gets_it(play, api, addresses, hosts, etcdctl, eventsctl):
+    before = {name: start_times(hosts[name])["etcd"] for name in MASTERS}
+    with assert_available(api, addresses, through="m1", servers=MASTERS):
+        assert_ok(play("site"))
+    event = new_event(api)
+    assert (has(eventsctl, event), has(etcdctl, event)) == (True, False)
+    assert member_roles(eventsctl, "m1") == all_voters(MASTERS)
+    assert {name: start_times(hosts[name])["etcd"] for name in MASTERS} == before
+    assert "--snapshot-count=20000" in run_command(hosts["m1"], "systemctl cat etcd-events")
+    assert_unchanged(play("site"))
+    assert_ok(play("status", status_wait=60))
+
+
+def test_certificate_of_a_node_opens_nothing(hosts):
+    node = "--cert=/etc/kubernetes/flanneld/pki/etcd-client.crt --key=/etc/kubernetes/flanneld/pki/etcd-client.key"
+    for words in ("get /registry --prefix", "put /a b", "member add other --learner --peer-urls=https://127.0.0.1:1"):
+        done = hosts["m1"].run(f"{CLIENT} {node} {words}")
+        assert done.rc != 0
+        assert re.search("permission denied|user name not found", done.stderr), done.stderr
+
+
+def test_member_that_has_lost_its_data_joins_again(play, hosts, eventsctl):
+    before = member_ids(eventsctl, "m1")
+    run_command(hosts["m2"], f"systemctl stop etcd-events && rm -r {DATA}/member")
+    assert "etcd-events is stopped on m2" in play("status").flat_output
+    assert_ok(play("site"))
+    assert [name for name, identity in member_ids(eventsctl, "m1").items() if identity != before[name]] == ["m2"]
+    assert member_roles(eventsctl, "m1") == all_voters(MASTERS)
+
+
+def test_other_version_keeps_the_events(play, settings, api, eventsctl, available):
+    event = new_event(api)
+    settings["cluster_versions"] = {"flannel_cni": "0.9.1", "etcd": "3.6.16"}
+    with available:
+        assert_ok(play("upgrade"))
+    assert {endpoint_status(eventsctl, name)["version"] for name in MASTERS} == {"3.6.16"}
+    assert has(eventsctl, event)
+
+
+def test_maintenance_shrinks_its_database(play, hosts, eventsctl):
+    run_command(hosts["m1"], f"for n in $(seq 12); do head -c 700000 /dev/zero | tr '\\0' a | {CLIENT} {OPERATOR} put /filler; done")
+    before = endpoint_status(eventsctl, "m2")["dbSize"]
+    assert_ok(play("maintain_etcd", etcd_compact="always", etcd_defragment="always"))
+    assert endpoint_status(eventsctl, "m2")["dbSize"] < before / 2
+
+
+def test_host_does_not_reboot_while_another_member_is_down(play, hosts, eventsctl):
+    run_command(hosts["m3"], "systemctl stop etcd-events")
+    before = start_times(hosts["m2"])
+    assert "m2 may not be stopped" in play("reboot", "--limit=m2", reboot_all=True).flat_output
+    assert start_times(hosts["m2"]) == before
+    run_command(hosts["m3"], "systemctl start etcd-events")
+    assert_ok(play("reboot", "--limit=m2", reboot_all=True))
+    assert start_times(hosts["m2"])["etcd-events"] != before["etcd-events"]
+    assert member_roles(eventsctl, "m2") == all_voters(MASTERS)
+
+
+def test_rotation_of_the_ca_keeps_the_events(play, api, eventsctl):
+    event = new_event(api)
+    assert_ok(play("rotate_ca", rotate_only="etcd"))
+    assert [has(eventsctl, one) for one in (event, new_event(api))] == [True, True]
+
+
+def test_it_can_be_given_up_without_a_quorum(play, api, hosts, etcdctl):
+    for name in ("m2", "m3"):
+        run_command(hosts[name], f"systemctl stop etcd-events && rm -r {DATA}/member")
+    wait_until("an API server that is not ready", lambda: api.request("/readyz").status != 200, within=60)
+    assert "the etcd for Events has no quorum" in play("status").flat_output
+    assert_ok(play("site", cluster_events_store="shared"))
+    assert has(etcdctl, new_event(api))
+    assert [name for name in MASTERS if hosts[name].file("/etc/systemd/system/etcd-events.service").exists] == []
+    assert run_command(hosts["m1"], f"ls {DATA}").startswith("member.backup-")
+
+
+def test_it_starts_anew(play, api, eventsctl):
+    assert_ok(play("site"))
+    assert has(eventsctl, new_event(api))
+
+
+def test_restore_starts_it_anew(play, inventory, api, eventsctl):
+    before = cluster_id(eventsctl, "m1")
+    assert_ok(play("backup"))
+    snapshot = max((inventory / "snapshots").glob("*.db"))
+    assert_ok(play("restore", restore_snapshot=str(snapshot), restore_confirmed="kubernetes"))
+    assert cluster_id(eventsctl, "m1") != before
+    assert has(eventsctl, new_event(api))
+
+
+def test_member_that_is_reset_leaves_and_joins_again(play, eventsctl):
+    assert_ok(play("reset", "--limit=m3", reset_confirmed=True))
+    assert member_roles(eventsctl, "m1") == all_voters(["m1", "m2"])
+    assert_ok(play("site"))
+    assert member_roles(eventsctl, "m1") == all_voters(MASTERS)
+
+
+def test_spare_replaces_a_dead_member(play, eventsctl):
+    run_lab_command("kill", "m3")
+    assert_ok(play("heal"))
+    assert member_roles(eventsctl, "m1") == all_voters(["m1", "m2", "e4"])
+
+
+def test_removed_member_leaves(play, api, hosts, eventsctl):
+    assert_ok(play("remove", remove_hosts="m3", remove_members="m2"))
+    assert member_roles(eventsctl, "m1") == all_voters(["m1", "e4"])
+    assert not hosts["m2"].file("/etc/systemd/system/etcd-events.service").exists
+    assert has(eventsctl, new_event(api))

@@ -1,0 +1,21 @@
+---
+# An API server is ready only while the etcd for Events has a quorum.
+- name: Ask the etcd for Events, as the API server will
+  quorate.kubernetes.etcd_quorum:
+    action: connect
+    name: "{{ inventory_hostname }}"
+    endpoint: ""
+    endpoints: "{{ cluster_topology.etcd_events_urls.values() | list }}"
+    ca: /etc/kubernetes/pki/etcd-ca.crt
+    certificate: /etc/kubernetes/kube-apiserver/etcd-client.crt
+    key: /etc/kubernetes/kube-apiserver/etcd-client.key
+    required: false
+  register: __masters_events
+
+- name: Check that it has a quorum
+  ansible.builtin.assert:
+    that: __masters_events.allowed
+    fail_msg: >-
+      The API server was not restarted, because it would not be ready without the etcd for Events. {{ __masters_events.explanation }}
+      Run the playbook site for all hosts, which builds or repairs it. To do without it, add -e cluster_events_store=shared
+    quiet: true
