@@ -131,6 +131,19 @@
       # Any member can do it.
       run_once: true
 
+- name: Check that the etcd for Events can do without the hosts
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Ask its members
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.remove
+        tasks_from: check_events
+      # Any member can ask the others.
+      run_once: true
+
 - name: Read the state of the cluster, if versions change
   import_playbook: stages/cluster_state.yml
 

@@ -68,6 +68,13 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
+    # Snapshots do not have its Events. The plan that follows bootstraps it again.
+    - name: Remove the etcd for Events
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.etcd
+        tasks_from: remove_events
+      when: "'etcd-events' in ansible_facts.host_observation.components or inventory_hostname in cluster_topology.etcd_events_urls"
+
     - name: Stop the member
       ansible.builtin.import_role:
         name: quorate.kubernetes.restore

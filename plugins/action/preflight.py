@@ -78,10 +78,11 @@ def version_findings(topology: Mapping[str, Any], hostvars: Mapping[str, Any], *
     running = _upgrade.all_running_versions(seen, cluster=cluster, etcd=etcd)
     absent = set(running) - set(observations)
     upgrades = any(_upgrade.differs(versions, wanted) for versions in seen.values())
+    repairs_api = _upgrade.repairs_api(cluster, observations, wants_events=bool(topology.get("etcd_events_urls")))
     problems = [
         # If only components change that do not depend on other hosts, the versions of hosts outside the run do not matter.
         *(_upgrade.problems(running, absent=absent, **wanted) if upgrades else ()),
-        *_upgrade.health_problems(cluster=cluster, etcd=etcd, observations=observations, upgrades=upgrades),
+        *_upgrade.health_problems(cluster={} if repairs_api else cluster, etcd=etcd, observations=observations, upgrades=upgrades),
         *_upgrade.downgrade_problems(running, etcd=wanted["etcd"], observations=observations),
     ]
     errors = _upgrade.errors(problems, [] if minor else _upgrade.other_minors(seen, **wanted), **wanted)

@@ -138,6 +138,7 @@ UNITS = "| Unit | On |"
 HOSTS = {
     "pool_approver": "masters, if the cluster has pools",
     "etcd": "hosts of etcd",
+    "etcd_events": "hosts of etcd, with [a separate etcd for Events](../howto/events-etcd.md)",
     "master": "masters",
     "node": "masters and workers",
     **{name: f"masters and workers with `container_runtime_name: {name}`" for name in _component_table.RUNTIMES},

@@ -161,7 +161,11 @@ def test_restore_starts_it_anew(play, inventory, api, eventsctl):
     assert has(eventsctl, new_event(api))
 
 
-def test_member_that_is_reset_leaves_and_joins_again(play, eventsctl):
+def test_member_that_is_reset_leaves_and_joins_again(play, hosts, etcdctl, eventsctl):
+    run_command(hosts["m2"], "systemctl stop etcd-events")
+    assert "m3 may not be removed" in play("reset", "--limit=m3", reset_confirmed=True).flat_output
+    assert member_roles(etcdctl, "m1") == all_voters(MASTERS)
+    run_command(hosts["m2"], "systemctl start etcd-events")
     assert_ok(play("reset", "--limit=m3", reset_confirmed=True))
     assert member_roles(eventsctl, "m1") == all_voters(["m1", "m2"])
     assert_ok(play("site"))

@@ -235,7 +235,7 @@ def _refuse_other_directory(cluster: Cluster, host: Host) -> None:
     if any(host.in_use.belongs_to(cluster, member) for member in cluster.members):
         raise Refused(
             f"The member on {host.name} runs with its data, but in other directories than those in the inventory. It was not changed. "
-            "Set etcd_data_directory and etcd_log_directory back to what 'systemctl cat etcd' shows on this host."
+            "Set etcd_data_directory, etcd_log_directory and etcd_events_directory back to what 'systemctl cat etcd*' shows on this host."
         )
 
 

@@ -26,7 +26,7 @@ def with_scale(inventory: Inventory, store: _authority.AuthorityStore | None) ->
     try:
         recorded = _read(store)
     except (_local.LocalError, _record.RecordError) as error:
-        remedy = f"Restore it from a backup. Or delete it, and set {VARIABLE} to the network that the cluster has"
+        remedy = f"Restore it from a backup. Or delete it, and set {VARIABLE} and cluster_events_store to what the cluster has"
         return inventory, [Problem(place=store.directory, what=str(error).rstrip("."), remedy=remedy)]
     is_new = not os.path.exists(store.path(_authority.SIGNING_KEY))
     scale = dataclasses.replace(recorded, events_by_size=recorded.events_by_size or is_new)

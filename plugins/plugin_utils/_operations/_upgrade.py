@@ -26,6 +26,8 @@ KUBERNETES = tuple(name for name, package in PACKAGES.items() if package == "kub
 # A node is not ready if one of these does not run.
 NODE = (*_component_table.of_role("container_runtime"), "flanneld", "kubelet")
 
+MEMBERS = tuple(_component_table.of_role("etcd"))
+
 PROGRAM = re.compile(r"/(?P<version>[^/]+)/[^/]+$")
 
 
@@ -41,7 +43,7 @@ def running_versions(observation: Mapping[str, Any]) -> dict[str, str]:
 
 def _wanted(*, kubernetes: str, etcd: str) -> dict[str, str]:
     """The wanted version of each component."""
-    return {**dict.fromkeys(KUBERNETES, kubernetes), "etcd": etcd}
+    return {**dict.fromkeys(KUBERNETES, kubernetes), **dict.fromkeys(MEMBERS, etcd)}
 
 
 def differs(running: Mapping[str, str], versions: Mapping[str, str]) -> bool:
@@ -194,14 +196,18 @@ def downgrade_problems(running: Mapping[str, Mapping[str, str]], *, etcd: str, o
         observations: the observation of each host of the run.
     """
     target = _version.parse(etcd)
-    newer = [
-        versions["etcd"]
-        for versions in running.values()
-        if "etcd" in versions and _version.parse(versions["etcd"]).minors_ahead_of(target) > 0
-    ]
-    stopped = [name for name, one in sorted(observations.items()) if _is_stopped(one, "etcd")]
+    members = [versions[member] for versions in running.values() for member in MEMBERS if member in versions]
+    newer = [version for version in members if _version.parse(version).minors_ahead_of(target) > 0]
+    stopped = [(member, name) for name, one in sorted(observations.items()) for member in MEMBERS if _is_stopped(one, member)]
     advice = f"and etcd can be downgraded to {target.minor_version} only while all members run. Run the playbook site first, with etcd {max(newer, default='')}"
-    return [f"The member of etcd on {name} does not run, {advice}." for name in stopped if newer]
+    return [f"The member of {member} on {name} does not run, {advice}." for member, name in stopped if newer]
+
+
+def repairs_api(cluster: Mapping[str, Any], observations: Mapping[str, Mapping[str, Any]], *, wants_events: bool) -> bool:
+    """Whether no API server is ready, and the run starts or gives up the etcd for Events, which they all need."""
+    members = [one for one in observations.values() if _component(one, "etcd-events")]
+    is_down = all(server["cause"] for server in (cluster.get("servers") or {}).values())
+    return is_down and any(not wants_events or _is_stopped(one, "etcd-events") for one in members)
 
 
 def _is_repaired(observation: Optional[Mapping[str, Any]], component: str) -> bool:

@@ -247,6 +247,7 @@ def replacement_changes(replaced: _model.Replacement) -> _model.Changes:
         hosts={
             name: HostPlan(
                 etcd=_rollout_plan.JOIN if name in replaced.spares else UNCHANGED,
+                events=_rollout_plan.JOIN if name in replaced.join_events else UNCHANGED,
                 control_plane={_rollout_plan.API_SERVER: RESTART} if name in replaced.masters else {},
             )
             for name in (*replaced.spares, *replaced.masters)

@@ -16,7 +16,7 @@ etcd_unit_template: etcd.service.j2
 
 # Folder of the data and template of the unit of the etcd for Events. See cluster_events_store.
 etcd_events_directory: /var/lib/etcd-events
-etcd_events_unit_template: etcd.service.j2
+etcd_events_unit_template: etcd-events.service.j2
 
 # Seconds to wait for a member to become ready.
 etcd_ready_timeout: 90

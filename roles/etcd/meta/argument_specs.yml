@@ -51,7 +51,7 @@ argument_specs:
         description:
           - Template of the unit of the etcd for Events. It is a file name in C(templates) of the role, or a path of your own.
         type: str
-        default: etcd.service.j2
+        default: etcd-events.service.j2
       etcd_ready_timeout:
         description:
           - Seconds to wait for a member to become ready.

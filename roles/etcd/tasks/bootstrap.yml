@@ -11,8 +11,8 @@
   quorate.kubernetes.etcd_quorum:
     action: confirm
     name: "{{ inventory_hostname }}"
-    unit: "{{ __etcd.unit }}"
-    endpoint: "{{ __etcd.local }}"
+    unit: "{{ __etcd_this.unit }}"
+    endpoint: "{{ __etcd_this.local }}"
     endpoints: "{{ __etcd_other_endpoints }}"
     wait: "{{ etcd_ready_timeout }}"
     assume_healthy: ["{{ inventory_hostname }}"]

@@ -3,8 +3,8 @@
   quorate.kubernetes.etcd_quorum:
     action: restart
     name: "{{ inventory_hostname }}"
-    unit: "{{ __etcd.unit }}"
-    endpoint: "{{ __etcd.local }}"
+    unit: "{{ __etcd_this.unit }}"
+    endpoint: "{{ __etcd_this.local }}"
     endpoints: "{{ __etcd_other_endpoints }}"
     downtime: "{{ __etcd_downtime }}"
     assume_healthy: "{{ __etcd_previewed }}"

@@ -3,7 +3,7 @@
   quorate.kubernetes.etcd_quorum:
     action: confirm
     name: "{{ inventory_hostname }}"
-    endpoint: "{{ __etcd.local }}"
+    endpoint: "{{ __etcd_this.local }}"
     endpoints: "{{ __etcd_other_endpoints }}"
     wait: "{{ etcd_ready_timeout }}"
     assume_healthy: ["{{ inventory_hostname }}"]

@@ -1,7 +1,7 @@
 ---
 - name: Read the versions of the etcd for Events
   quorate.kubernetes.etcd_info:
-    endpoint: "{{ __etcd.local }}"
+    endpoint: "{{ __etcd_this.local }}"
     endpoints: "{{ __etcd_other_endpoints }}"
     required: false
   when: __etcd_is_events
@@ -11,7 +11,7 @@
 - name: Migrate the data to the older version
   quorate.kubernetes.etcd_version:
     target: "{{ cluster_topology.versions.etcd }}"
-    endpoint: "{{ __etcd.local }}"
+    endpoint: "{{ __etcd_this.local }}"
     endpoints: "{{ __etcd_other_endpoints }}"
   when: __etcd_running_versions | select('version', __etcd_newest_of_minor, '>') | list | length > 0
   vars:

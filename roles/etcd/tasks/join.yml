@@ -4,9 +4,9 @@
     name: "{{ inventory_hostname }}"
     peer_urls:
       - "{{ __etcd_peer_url }}"
-    endpoint: "{{ __etcd.local }}"
+    endpoint: "{{ __etcd_this.local }}"
     endpoints: "{{ __etcd_other_endpoints }}"
-    unit: "{{ __etcd.unit }}"
+    unit: "{{ __etcd_this.unit }}"
     data_directory: "{{ __etcd_directory }}"
     log_directory: "{{ __etcd_log if __etcd_log_directory else omit }}"
     members: "{{ cluster_topology.etcd }}"
@@ -29,7 +29,7 @@
 - name: Promote the learner once it has caught up
   quorate.kubernetes.etcd_member:
     name: "{{ inventory_hostname }}"
-    endpoint: "{{ __etcd.local }}"
+    endpoint: "{{ __etcd_this.local }}"
     endpoints: "{{ __etcd_other_endpoints }}"
     members: "{{ cluster_topology.etcd }}"
     assume_healthy: ["{{ inventory_hostname }}"]

@@ -1,13 +1,13 @@
 ---
 - name: Maintain etcd
   quorate.kubernetes.etcd_maintenance:
-    endpoint: "{{ __etcd.local }}"
+    endpoint: "{{ __etcd_this.local }}"
     endpoints: "{{ __etcd_other_endpoints }}"
     compact: "{{ etcd_compact }}"
     defragment: "{{ etcd_defragment }}"
     threshold: "{{ etcd_defragment_threshold }}"
     minimum_bytes: "{{ etcd_defragment_minimum }}"
-    free: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, ['ansible_facts', 'host_observation', __etcd.observed, 'free']))) }}"
+    free: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, ['ansible_facts', 'host_observation', __etcd_this.observed, 'free']))) }}"
     downtime: "{{ __etcd_downtime }}"
   register: etcd_maintained
 

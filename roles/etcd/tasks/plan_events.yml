@@ -17,7 +17,7 @@
 
     - name: Compare the member with its definition
       quorate.kubernetes.component_plan:
-        components: "{{ __etcd_components if __etcd_wanted else [{'name': __etcd.name, 'state': 'absent'}] }}"
+        components: "{{ __etcd_components if __etcd_wanted else [{'name': 'etcd-events', 'state': 'absent'}] }}"
         action: "{{ __etcd_decided if __etcd_decided in ['bootstrap', 'join'] else omit }}"
       vars:
         __etcd_decided: "{{ etcd_events_bootstrap_plan.hosts[inventory_hostname].action if __etcd_wanted else '' }}"

@@ -10,5 +10,5 @@
 - name: Remove its unit
   quorate.kubernetes.components:
     components:
-      - name: "{{ __etcd_instances.events.name }}"
+      - name: etcd-events
         state: absent

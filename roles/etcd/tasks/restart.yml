@@ -8,7 +8,7 @@
     name: "{{ inventory_hostname }}"
     peer_urls:
       - "{{ __etcd_peer_url }}"
-    endpoint: "{{ __etcd.local }}"
+    endpoint: "{{ __etcd_this.local }}"
     endpoints: "{{ __etcd_other_endpoints }}"
     members: "{{ cluster_topology.etcd }}"
   when: __etcd_peer_url not in (etcd_before_restart.cluster | default({})).members | default([]) | map(attribute='peer_urls') | flatten

@@ -6,6 +6,7 @@ __heal_views: >-
   {{ dict(cluster_topology.etcd | zip(cluster_topology.etcd | map('extract', hostvars) | map(attribute='__heal_etcd_info', default={}))) }}
 
 # A spare with this folder was a member before.
+__heal_events: "{{ etcd_events_directory | default('/var/lib/etcd-events') }}"
 __heal_data: "{{ etcd_data_directory | default('/var/lib/etcd') }}/member"
 
 __heal_report: "{{ cluster_topology.etcd_replaced | quorate.kubernetes.healing_report(**__heal_outcome) }}"

@@ -16,6 +16,6 @@
   ansible.builtin.assert:
     that: __masters_events.allowed
     fail_msg: >-
-      The API server was not restarted, because it would not be ready without the etcd for Events. {{ __masters_events.explanation }}
+      The API server was not changed, because it would not be ready without the etcd for Events. {{ __masters_events.explanation }}
       Run the playbook site for all hosts, which builds or repairs it. To do without it, add -e cluster_events_store=shared
     quiet: true

@@ -13,6 +13,11 @@
   ignore_errors: true  # it may not have the file yet
   register: __masters_read
 
+- name: Check the etcd for Events
+  ansible.builtin.include_tasks: check_events.yml
+  # Check mode has not started its members.
+  when: cluster_topology.etcd_events_urls | length > 0 and not ansible_check_mode
+
 - name: Start the control plane
   quorate.kubernetes.components:
     components: "{{ __masters_components }}"

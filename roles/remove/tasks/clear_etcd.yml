@@ -3,6 +3,8 @@
   ansible.builtin.include_role:
     name: quorate.kubernetes.etcd
     tasks_from: remove_events
+  # A unit of this name that somebody else has installed is not among them.
+  when: "'etcd-events' in ansible_facts.host_observation.components"
 
 - name: Back up the data of etcd
   ansible.builtin.import_role:

@@ -18,10 +18,10 @@
       quorate.kubernetes.etcd_member:
         name: "{{ inventory_hostname }}"
         endpoint: ""
-        endpoints: "{{ __reset_staying_etcd | map('extract', cluster_topology.etcd_events_urls) | list }}"
+        endpoints: "{{ __reset_events_endpoints }}"
         force: "{{ reset_force }}"
         state: absent
-      when: cluster_topology.etcd_events_urls | length > 0 and 'etcd-events' in ansible_facts.host_observation.components
+      when: __reset_has_events
   # With reset_force the host is reset even if the other members do not answer or have no quorum.
   rescue:
     - name: Stop without reset_force

@@ -42,6 +42,16 @@
     quiet: true
   when: __reset_leaves_etcd and not reset_force | bool
 
+- name: Check the same for the etcd for Events
+  quorate.kubernetes.etcd_quorum:
+    action: remove
+    name: "{{ inventory_hostname }}"
+    also_leaving: "{{ __reset_leaving_etcd | reject('equalto', inventory_hostname) }}"
+    endpoint: ""
+    endpoints: "{{ __reset_events_endpoints }}"
+    wait: 5
+  when: __reset_leaves_etcd and __reset_has_events and not reset_force | bool
+
 # A spare may have replaced a member, although etcd_replaced.txt is missing or outdated.
 - name: Look for a member of etcd that the inventory does not know
   quorate.kubernetes.etcd_info:

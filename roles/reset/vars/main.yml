@@ -6,6 +6,8 @@ __reset_staying_masters: "{{ cluster_topology.masters | reject('in', ansible_pla
 __reset_leaving_etcd: "{{ cluster_topology.etcd | select('in', ansible_play_hosts_all) | list }}"
 
 __reset_etcd_endpoints: "{{ __reset_staying_etcd | map('extract', cluster_topology.etcd_urls) | list }}"
+__reset_events_endpoints: "{{ __reset_staying_etcd | map('extract', cluster_topology.etcd_events_urls) | list }}"
+__reset_has_events: "{{ cluster_topology.etcd_events_urls | length > 0 and 'etcd-events' in ansible_facts.host_observation.components }}"
 
 # Without this certificate the member was removed already. The role deletes it only after that.
 # Look for the file, because an interrupted run of remove has retired the certificate of a member that is still there.

@@ -5,9 +5,8 @@
       # A leader that loses its quorum meanwhile may not end for minutes. Its data is replaced anyway.
       - {name: etcd, state: absent, stop_timeout: 10}
 
-# Snapshots have no Events of it. The plan that follows bootstraps it again.
-- name: Remove the etcd for Events
-  ansible.builtin.include_role:
-    name: quorate.kubernetes.etcd
-    tasks_from: remove_events
+- name: Stop the etcd for Events
+  quorate.kubernetes.components:
+    components:
+      - {name: etcd-events, state: absent, stop_timeout: 10}
   when: "'etcd-events' in ansible_facts.host_observation.components"

@@ -6,13 +6,13 @@ __etcd_downtime: "{{ cluster_topology.etcd | length if etcd_accept_downtime | bo
 
 __etcd_log: "{{ __etcd_log_directory or __etcd_directory ~ '/member' }}/wal"
 
-__etcd_other_endpoints: "{{ cluster_topology.etcd | reject('equalto', inventory_hostname) | map('extract', cluster_topology[__etcd.urls]) | list }}"
+__etcd_other_endpoints: "{{ cluster_topology.etcd | reject('equalto', inventory_hostname) | map('extract', cluster_topology[__etcd_this.urls]) | list }}"
 
 # Other members that a real run has started, joined or restarted before it comes to this host. Check mode has not.
 __etcd_previewed: "{{ __etcd_earlier | select('in', cluster_topology.etcd) | list }}"
-__etcd_earlier: "{{ lookup('quorate.kubernetes.plan', __etcd.started) + __etcd_joined + __etcd_before if ansible_check_mode else [] }}"
+__etcd_earlier: "{{ lookup('quorate.kubernetes.plan', __etcd_this.started) + __etcd_joined + __etcd_before if ansible_check_mode else [] }}"
 __etcd_joined: "{{ [] if inventory_hostname in __etcd_joining else __etcd_joining }}"
-__etcd_joining: "{{ lookup('quorate.kubernetes.plan', __etcd.joining) }}"
+__etcd_joining: "{{ lookup('quorate.kubernetes.plan', __etcd_this.joining) }}"
 __etcd_before: "{{ ansible_play_hosts_all[: ansible_play_hosts_all.index(inventory_hostname)] }}"
 
 # etcd creates the log under a temporary name beside its final path and renames it. So the parent folder has to belong to etcd.
@@ -21,26 +21,43 @@ __etcd_possible_directories:
   - {path: "{{ __etcd_directory }}", mode: "0700", owner: etcd}
   - {path: "{{ __etcd_log_directory }}", mode: "0700", owner: etcd}
 
-__etcd_components:
-  - name: "{{ __etcd.name }}"
-    unit_template: "{{ etcd_events_unit_template if __etcd_is_events else etcd_unit_template }}"
+__etcd_components: "{{ __etcd_events_components if __etcd_is_events else __etcd_objects_components }}"
+
+__etcd_objects_components:
+  - name: etcd
+    unit_template: "{{ etcd_unit_template }}"
     user: etcd
     directories: "{{ __etcd_directories }}"
     files:
-      - path: "{{ __etcd.bootstrap }}"
+      - path: /etc/etcd/bootstrap.env
         template: bootstrap.env.j2
         mode: "0600"
         owner: etcd
         restart: false
     watch:
       - /etc/etcd/pki/ca.crt
-    ready:
+    ready: &ready
       # data_corruption fails on every member while one has the alarm CORRUPT, even a removed one. The module etcd_quorum checks this alarm.
-      url: "{{ __etcd.local }}/readyz?exclude=data_corruption"
+      url: "{{ __etcd_this.local }}/readyz?exclude=data_corruption"
       ca: /etc/etcd/pki/ca.crt
       certificate: /etc/etcd/pki/operator.crt
       key: /etc/etcd/pki/operator.key
       timeout: "{{ etcd_ready_timeout }}"
+
+__etcd_events_components:
+  - name: etcd-events
+    unit_template: "{{ etcd_events_unit_template }}"
+    user: etcd
+    directories: "{{ __etcd_directories }}"
+    files:
+      - path: /etc/etcd/events-bootstrap.env
+        template: bootstrap.env.j2
+        mode: "0600"
+        owner: etcd
+        restart: false
+    watch:
+      - /etc/etcd/pki/ca.crt
+    ready: *ready
 
 # Of hosts that only run etcd. tasks/load_options.yml loads these variables.
 __etcd_optional_components: "{{ node_standalone_components + monitoring_components + log_shipper_components }}"

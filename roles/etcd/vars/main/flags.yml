@@ -3,12 +3,12 @@ __etcd_flags:
   name: "{{ inventory_hostname }}"
   data-dir: "{{ __etcd_directory }}"
   wal-dir: "{{ __etcd_log if __etcd_log_directory else None }}"
-  listen-client-urls: "https://{{ __etcd_self.address }}:{{ __etcd.ports.client }},{{ __etcd.local }}"
-  advertise-client-urls: "https://{{ __etcd_self.address }}:{{ __etcd.ports.client }}"
+  listen-client-urls: "https://{{ __etcd_self.address }}:{{ __etcd_this.ports.client }},{{ __etcd_this.local }}"
+  advertise-client-urls: "https://{{ __etcd_self.address }}:{{ __etcd_this.ports.client }}"
   listen-peer-urls: "{{ __etcd_peer_url }}"
   initial-advertise-peer-urls: "{{ __etcd_peer_url }}"
   # HTTPS needs a client certificate of the CA of etcd, which opens the whole database. So the metrics proxy of this host reads plain HTTP.
-  listen-metrics-urls: "{{ 'http' if 'node_metrics' in __etcd_self.kinds else 'https' }}://127.0.0.1:{{ __etcd.ports.metrics }}"
+  listen-metrics-urls: "{{ 'http' if 'node_metrics' in __etcd_self.kinds else 'https' }}://127.0.0.1:{{ __etcd_this.ports.metrics }}"
   client-cert-auth: true
   cert-file: /etc/etcd/pki/server.crt
   key-file: /etc/etcd/pki/server.key

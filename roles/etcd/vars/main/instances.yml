@@ -1,14 +1,12 @@
 ---
 # The tasks of this role work on the etcd of the objects. With `__etcd_instance: events` they work on the etcd for Events.
 __etcd_is_events: "{{ __etcd_instance | default('objects') == 'events' }}"
-__etcd: "{{ __etcd_instances[__etcd_instance | default('objects')] }}"
+__etcd_this: "{{ __etcd_instances[__etcd_instance | default('objects')] }}"
 __etcd_instances:
   objects:
-    name: etcd
     unit: etcd.service
     ports: {client: 2379, peer: 2380, metrics: 2381}
     local: https://127.0.0.1:2379
-    bootstrap: /etc/etcd/bootstrap.env
     # Fields of the observation, of the topology, and of the plan.
     observed: etcd
     urls: etcd_urls
@@ -16,11 +14,9 @@ __etcd_instances:
     started: changes.start_etcd
     joining: order.join_etcd.hosts
   events:
-    name: etcd-events
     unit: etcd-events.service
     ports: {client: 2382, peer: 2383, metrics: 2384}
     local: https://127.0.0.1:2382
-    bootstrap: /etc/etcd/events-bootstrap.env
     observed: etcd_events
     urls: etcd_events_urls
     initial_cluster: etcd_events_initial_cluster
@@ -29,8 +25,7 @@ __etcd_instances:
 
 __etcd_directory: "{{ etcd_events_directory if __etcd_is_events else etcd_data_directory }}"
 __etcd_log_directory: "{{ '' if __etcd_is_events else etcd_log_directory }}"
-__etcd_peer_url: "https://{{ __etcd_self.address }}:{{ __etcd.ports.peer }}"
+__etcd_peer_url: "https://{{ __etcd_self.address }}:{{ __etcd_this.ports.peer }}"
 
 # Addresses that the inventory sets are those of the etcd of the objects.
-__etcd_own_flags: "{{ __etcd_flags_but_urls if __etcd_is_events else etcd_flags }}"
 __etcd_flags_but_urls: "{{ etcd_flags | quorate.kubernetes.as_mapping | dict2items | rejectattr('key', 'search', '-urls$') | items2dict }}"

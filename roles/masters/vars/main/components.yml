@@ -10,6 +10,8 @@ __masters_previewed: "{{ __masters_started + ansible_play_hosts_all[: ansible_pl
 __masters_started: "{{ __masters_changed | selectattr('value.control_plane.kube-apiserver', 'equalto', 'start') | map(attribute='key') | list }}"
 __masters_changed: "{{ lookup('quorate.kubernetes.plan', 'changes.hosts') | dict2items | selectattr('value.control_plane.kube-apiserver', 'defined') | list }}"
 
+__masters_starting_members: "{{ lookup('quorate.kubernetes.plan', 'changes.start_etcd') + lookup('quorate.kubernetes.plan', 'changes.start_events') }}"
+
 __masters_store:
   pki_directory: "{{ masters_pki_directory }}"
   passphrase: "{{ masters_pki_passphrase }}"

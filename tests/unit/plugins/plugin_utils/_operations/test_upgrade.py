@@ -281,3 +281,30 @@ def test_errors(problems: list[str], other_minors: list[str], expected: list[str
     result = _upgrade.errors(problems, other_minors, kubernetes="1.37.1", etcd="3.7.3")
     assert len(result) == len(expected)
     assert all(line.startswith(start) for line, start in zip(result, expected))
+
+
+def events_member(state):
+    return {"m1": {"components": {"etcd-events": {"unit": {"active": state}}}}}
+
+
+@pytest.mark.parametrize(
+    ("causes", "state", "wanted", "repairs"),
+    [
+        (["500", "500"], "active", False, True),
+        (["500", "500"], "failed", True, True),
+        (["500", "500"], "active", True, False),
+        (["500", ""], "failed", False, False),
+    ],
+)
+def test_lost_etcd_for_events_can_be_repaired_during_an_upgrade(causes, state, wanted, repairs):
+    cluster = {"servers": {f"m{number}": {"cause": cause} for number, cause in enumerate(causes, 1)}}
+    assert _upgrade.repairs_api(cluster, events_member(state), wants_events=wanted) is repairs
+    assert not _upgrade.repairs_api(cluster, {"m1": {"components": {}}}, wants_events=wanted)
+
+
+def test_etcd_for_events_changes_its_minor_version_like_the_other():
+    running = {"m2": {"etcd": "3.6.16", "etcd-events": "3.7.3"}}
+    (stopped,) = _upgrade.downgrade_problems(running, etcd="3.6.16", observations=events_member("failed"))
+    (other,) = _upgrade.other_minors(running, kubernetes="1.37.1", etcd="3.6.16")
+    assert "etcd-events on m1 does not run" in stopped
+    assert "etcd-events 3.7.3 runs" in other
