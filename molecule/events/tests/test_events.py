@@ -114,8 +114,10 @@ def test_other_version_keeps_the_events(play, settings, api, eventsctl, availabl
 
 def test_maintenance_shrinks_its_database(play, hosts, eventsctl):
     run_command(hosts["m1"], f"for n in $(seq 12); do head -c 700000 /dev/zero | tr '\\0' a | {CLIENT} {OPERATOR} put /filler; done")
+    # A compaction by the playbook keeps the last 1,000 revisions, which would be all of them.
+    eventsctl("m1", "compact", "--physical", str(endpoint_status(eventsctl, "m1")["header"]["revision"]))
     before = endpoint_status(eventsctl, "m2")["dbSize"]
-    assert_ok(play("maintain_etcd", etcd_compact="always", etcd_defragment="always"))
+    assert_ok(play("maintain_etcd", etcd_defragment="always"))
     assert endpoint_status(eventsctl, "m2")["dbSize"] < before / 2
 
 

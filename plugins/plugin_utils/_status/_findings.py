@@ -228,12 +228,8 @@ def _unreachable_etcd(facts: Facts, reported: Collection[str], command: str) -> 
 
 def _events(facts: Facts, reported: Collection[str]) -> Iterator[Finding]:
     """The etcd for Events. If the other one does not answer either, that comes first."""
-    members = {
-        name: one for name, one in facts.hosts.items() if "etcd_events" in facts.topology["hosts"][name]["kinds"] and not one.problem
-    }
-    built = {name: one for name, one in members.items() if "etcd-events" in one.units}
-    if missing := tuple(name for name in members if name not in built):
-        yield Finding(WARNING, ETCD, f"the etcd for Events is not built yet on {show_hosts(missing)}", playbook(facts, "site"), missing)
+    members = {name: one for name, one in facts.hosts.items() if "etcd_events" in facts.topology["hosts"][name]["kinds"]}
+    built = {name: one for name, one in members.items() if not one.problem and "etcd-events" in one.units}
     if not built or facts.etcd.problem:
         return
     if not facts.api.answers and not any(one.events_quorum for one in built.values()):

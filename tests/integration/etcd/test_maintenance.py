@@ -166,7 +166,7 @@ def test_no_member_is_defragmented_while_another_is_down(cluster: Cluster) -> No
 def readiness_path() -> str:
     """The URL path that the role uses to check whether a member is ready."""
     text = (ROLE / "vars/main/components.yml").read_text()
-    return str(yaml.safe_load(text)["__etcd_components"][0]["ready"]["url"]).split(":2379")[1]
+    return str(yaml.safe_load(text)["__etcd_objects_components"][0]["ready"]["url"]).rpartition("}}")[2]
 
 
 def http_status(cluster: Cluster, host: Host, path: str) -> int:

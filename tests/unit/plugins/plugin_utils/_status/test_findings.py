@@ -371,7 +371,7 @@ HEALTHY_EVENTS = {**MEMBER, "events_quorum": True}
     ("others", "m3", "servers", "expected"),
     [
         (HEALTHY_EVENTS, HEALTHY_EVENTS, {}, []),
-        (HEALTHY_EVENTS, {}, {}, ["w etcd: the etcd for Events is not built yet on m3"]),
+        (HEALTHY_EVENTS, {}, {}, ["w inventory: etcd-events is not installed yet on m3"]),
         (HEALTHY_EVENTS, MEMBER, {}, ["b etcd: etcd-events is not healthy on m3: it does not answer"]),
         (HEALTHY_EVENTS, {"units": {**MEMBER["units"], "etcd-events": "failed"}}, {}, ["b etcd: etcd-events has failed on m3"]),
         (
