@@ -7,8 +7,10 @@
     defragment: "{{ etcd_defragment }}"
     threshold: "{{ etcd_defragment_threshold }}"
     minimum_bytes: "{{ etcd_defragment_minimum }}"
-    free: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, ['ansible_facts', 'host_observation', __etcd_this.observed, 'free']))) }}"
+    free: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, __etcd_free_space))) }}"
     downtime: "{{ __etcd_downtime }}"
+  vars:
+    __etcd_free_space: [ansible_facts, host_observation, "{{ __etcd_this.observed }}", free]
   register: etcd_maintained
 
 - name: Show the plan
