@@ -61,6 +61,8 @@ class ActionModule(_host_action.HostAction):
         if result.get("changed") and "observation" in result:
             # A restart can change the Node object and the state of applied objects, so these facts are no longer valid.
             result["observation"] = {**result["observation"], "node": None, "objects": None}
+        if not result.get("failed"):
+            self._display_lines(_progress.explanations(host, result, preview=self._task.check_mode))
         self._display_lines(_progress.after(host, (result.get("observation") or {}).get("restarts") or {}))
         return result
 

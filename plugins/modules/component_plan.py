@@ -95,5 +95,5 @@ plan:
   returned: always
   type: list
   elements: str
-  sample: ["write /etc/hello/index.html (content)", "restart hello.service (it runs with other inputs)"]
+  sample: ["write /etc/hello/index.html (content)", "restart hello.service (changed: /etc/hello/index.html)"]
 """

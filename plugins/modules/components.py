@@ -275,13 +275,18 @@ plan:
   returned: always
   type: list
   elements: str
-  sample: ["write /etc/hello/index.html (content)", "restart hello.service (it runs with other inputs)"]
+  sample: ["write /etc/hello/index.html (content)", "restart hello.service (changed: /etc/hello/index.html)"]
 actions:
   description:
     - What happens to each component that has to be changed. V(restart), V(stop), V(start), V(reload), or V(update) if only its files change.
   returned: always
   type: dict
   sample: {kube-apiserver: restart, kube-scheduler: start}
+reasons:
+  description: Why each running component is restarted. A reason names files and flags, but never their content.
+  returned: when the host was contacted
+  type: dict
+  sample: {kube-apiserver: "changed: flag --event-ttl"}
 step:
   description:
     - Deprecated. Use RV(actions).
@@ -427,6 +432,8 @@ def work(components: list[_model.Component], params: Mapping[str, Any], *, apply
             on_this_host.append(one)
             result["plan"] += [str(step) for step in one.steps]
             result["diff"] += one.diffs()
+            if reason := _plan.restart_reason(one.steps):
+                result["reasons"][component.name] = reason
             result["changed"] = bool(result["plan"])
             if apply:
                 if not params["allow_restart"]:
@@ -445,7 +452,7 @@ def work(components: list[_model.Component], params: Mapping[str, Any], *, apply
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    result: dict[str, Any] = {"changed": False, "plan": [], "diff": []}
+    result: dict[str, Any] = {"changed": False, "plan": [], "diff": [], "reasons": {}}
     try:
         components = [_model.parse(entry) for entry in module.params["components"]]
         module.no_log_values.update(_model.secret_words(components))

@@ -321,6 +321,8 @@ def _start(components: list[ComponentOnHost]) -> None:
         services = [one.service for one in starting]
         _host.run(["systemctl", "reset-failed", *services], check=False)
         for one in starting:
+            if reason := _plan.restart_reason(one.steps):
+                _units.write_to_journal(one.service, f"Restarting {one.service} ({reason})")
             one.started_at = time.time()
         # Do not block: systemd considers a member of a new etcd cluster started only when the cluster has quorum.
         _units.systemctl("restart", "--no-block", *services)

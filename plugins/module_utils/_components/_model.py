@@ -190,6 +190,7 @@ class Facts:
         replaced: invocation ID of the process that an earlier run was going to restart.
         reloaded: digest of the reloadable files that the process has read last.
         drift: effects of its start that something else has undone, a sentence each.
+        unit_text: content of its unit file. It is known only on the host, because a flag may be a secret.
     """
 
     unit: Unit
@@ -200,6 +201,7 @@ class Facts:
     replaced: str = ""
     reloaded: str = ""
     drift: tuple[str, ...] = ()
+    unit_text: str = ""
 
 
 def parse(value: Mapping[str, Any]) -> Component:

@@ -108,7 +108,8 @@ def facts_of(component: _model.Component, digests: _files.Digests) -> _model.Fac
     together.update({key: record.get(key, "") for key in ("replaced", "reloaded")}, settled=record.get("settled", []))
     observation = observe([component.name], {component.name: together}, digests)
     observation["components"][component.name]["recorded"] = record.get("files", [])
-    return _model.facts_from_observation(component, observation)
+    unit_text = (_files.read_file(component.unit_path) or b"").decode("utf-8", "replace")
+    return dataclasses.replace(_model.facts_from_observation(component, observation), unit_text=unit_text)
 
 
 def _file_facts(path: str, digests: _files.Digests) -> dict[str, Any] | None:

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
@@ -24,6 +25,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components._mo
 UNCHANGED = "unchanged"
 START = "start"
 RESTART = "restart"
+
+FLAG_LINE = re.compile(r'"?(--[\w.-]+)=')
+PROGRAM_LINE = re.compile(r"ExecStart=\S+")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -114,7 +118,12 @@ def _why_restart(component: Component, facts: Facts, digest: str) -> str:
     """Why a running component has to be restarted; empty if it does not."""
     unit = facts.unit
     if unit.inputs != digest:
-        return "it runs with other inputs" if unit.process else "it ran with other inputs"
+        changed = _changed_inputs(component, facts)
+        return (
+            f"changed: {', '.join(changed)}"
+            if changed
+            else "a file that it watches has changed, or a run was interrupted before its restart"
+        )
     # These files were modified before the process was started, so it runs with the modified content.
     altered = [
         file.path
@@ -128,6 +137,32 @@ def _why_restart(component: Component, facts: Facts, digest: str) -> str:
     if unit.invocation and unit.invocation == facts.replaced:
         return "an earlier run was interrupted before it restarted it"
     return "; ".join(facts.drift)
+
+
+def _changed_inputs(component: Component, facts: Facts) -> list[str]:
+    """The inputs that this run changes, and those that were changed after the start of the process."""
+
+    def is_newer(path: str) -> bool:
+        return bool((found := facts.files.get(path)) and found["changed"] > facts.unit.started)
+
+    changed = []
+    for file in (one for one in component.written() if one.restart):
+        if _differs(file, facts.files.get(file.path)) in ("absent", "content"):
+            changed += _unit_changes(component, facts.unit_text) if file.path == component.unit_path else [file.path]
+        elif is_newer(file.path):
+            changed.append(file.path)
+    wanted = {*(file.path for file in component.written()), component.inputs_path}
+    return [*changed, *filter(is_newer, component.watch), *(path for path in facts.recorded if path not in wanted)]
+
+
+def _unit_changes(component: Component, before: str) -> list[str]:
+    """The flags that differ between two texts of a unit, without their values. Any other difference is named by the path of the unit."""
+    old, new = ({line.strip().rstrip(" \\") for line in text.splitlines()} for text in (before, component.unit))
+    names = set()
+    for line in old ^ new if before else ():
+        flag = FLAG_LINE.match(line)
+        names.add(f"flag {flag[1]}" if flag else "program" if PROGRAM_LINE.fullmatch(line) else component.unit_path)
+    return sorted(names) or [component.unit_path]
 
 
 def _plan_absent(component: Component, facts: Facts) -> list[ComponentStep]:
@@ -153,6 +188,11 @@ def _differs(file: File, found: Mapping[str, Any] | None) -> str:
 def interrupts(steps: Iterable[ComponentStep]) -> bool:
     """Whether the steps stop or restart a running unit."""
     return any(step.verb in ("restart", "stop") for step in steps)
+
+
+def restart_reason(steps: Iterable[ComponentStep]) -> str:
+    """Why the steps restart a running unit; empty if they do not."""
+    return next((step.reason for step in steps if step.verb == RESTART), "")
 
 
 def actions(components: Iterable[Component], plans: Iterable[Sequence[ComponentStep]]) -> dict[str, str]:

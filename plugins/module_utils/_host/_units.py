@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import json
+import socket
 import time
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
@@ -16,6 +17,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _h
 
 # Journal fields with the invocation ID of a unit: the first in messages of the unit, the second in messages of systemd about it.
 _INVOCATION = ("_SYSTEMD_INVOCATION_ID", "INVOCATION_ID")
+
+JOURNAL = "/run/systemd/journal/socket"
 
 ENDED = ("inactive", "failed")
 _STATIC = ("static", "generated", "indirect")
@@ -93,6 +96,14 @@ def running_services(names: Sequence[str]) -> list[str]:
 
 def systemctl(*arguments: str, timeout: float = 180.0) -> None:
     _host.run(["systemctl", *arguments], timeout=timeout)
+
+
+def write_to_journal(unit: str, message: str) -> None:
+    """Write a line that C(journalctl --unit) shows for a unit. A host without a journal is no error."""
+    fields = {"MESSAGE": " ".join(message.split()), "PRIORITY": "5", "SYSLOG_IDENTIFIER": "quorate", "OBJECT_SYSTEMD_UNIT": unit}
+    with contextlib.suppress(OSError), socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as journal:
+        journal.settimeout(1)
+        journal.sendto("".join(f"{name}={value}\n" for name, value in fields.items()).encode(), JOURNAL)
 
 
 def journal_tail(unit: str, lines: int = 15) -> str:

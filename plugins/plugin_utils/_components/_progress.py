@@ -10,6 +10,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import Component, Ready
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import ComponentStep, interrupts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 
 
 def before(host: str, components: Sequence[Component], plans: Sequence[Sequence[ComponentStep]]) -> list[str]:
@@ -25,6 +26,17 @@ def _describe_interruption(component: Component, steps: Sequence[ComponentStep])
     if any(step.verb == "stop" for step in steps):
         return "is stopped" + (f" ({component.stop_timeout:g} s at most)" if component.stop_timeout else "")
     return f"is restarted, then waited for: {_readiness_checks(component.ready)}"
+
+
+def reasons(result: Mapping[str, Any]) -> dict[str, str]:
+    """Why each component is restarted, from a result of the module components. Its host may have returned anything."""
+    found = result.get("reasons")
+    return {one_line(str(name)): one_line(str(reason)) for name, reason in found.items()} if isinstance(found, Mapping) else {}
+
+
+def explanations(host: str, result: Mapping[str, Any], *, preview: bool) -> list[str]:
+    """Messages that say why components are restarted. Only the host knows which flags its units had."""
+    return [f"{host}: {name} {'would be' if preview else 'was'} restarted ({reason})" for name, reason in reasons(result).items()]
 
 
 def after(host: str, restarts: Mapping[str, Mapping[str, Any]]) -> list[str]:

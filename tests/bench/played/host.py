@@ -121,6 +121,7 @@ class Host:
         plans = _plan.plans(components, self.state)
         actions = _plan.actions(components, plans)
         result = {"changed": any(plans), "plan": [str(step) for steps in plans for step in steps], "actions": actions}
+        result["reasons"] = {one.name: reason for one, steps in zip(components, plans) if (reason := _plan.restart_reason(steps))}
         if given.get("_ansible_check_mode"):
             return result
         for component in components:

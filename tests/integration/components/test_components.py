@@ -151,7 +151,9 @@ def test_changed_watched_file_restarts_the_component(host: Host, server: Server)
     """The watched path is a symbolic link, and its target changes."""
     assert server.loaded_files()[3] == "old"
     host.write(server.path("real/bundle"), "new\n")
-    assert host.converge(server.definition()).plan[-1] == f"restart {server.name}.service (it runs with other inputs)"
+    reason = f"changed: {server.definition()['watch'][0]}"
+    assert host.converge(server.definition()).plan[-1] == f"restart {server.name}.service ({reason})"
+    assert f"Restarting {server.name}.service ({reason})" in host.ssh(f"journalctl --sync && journalctl --unit {server.name}")
     assert server.loaded_files()[3] == "new"
 
 
@@ -180,7 +182,9 @@ def test_run_after_an_interrupted_one_restarts_the_component(host: Host, server:
     inputs = _model.inputs_file(component, "digest of the interrupted run")
     for file in [*component.written(), inputs][:written]:
         host.write(file.path, file.content)
-    assert host.converge(server.definition("second")).plan[-1] == f"restart {server.name}.service (it runs with other inputs)"
+    assert (
+        host.converge(server.definition("second")).plan[-1].startswith(f"restart {server.name}.service (changed: {server.path('config')}")
+    )
     assert server.loaded_files()[0] == "second"
 
 

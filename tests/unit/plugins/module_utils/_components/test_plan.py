@@ -278,8 +278,43 @@ def test_steps_state_their_reason() -> None:
     assert [str(step) for step in _plan.plan(WEB, facts)] == [
         f"write {CONFIG} (content)",
         f"set owner and mode of {KEY} (mode 0666, owner nobody)",
-        "restart web.service (it runs with other inputs)",
+        f"restart web.service (changed: {CONFIG})",
     ]
+
+
+def unit(*flags: str, program: str = "/opt/1/web", more: str = "") -> str:
+    return f"[Service]\nExecStart={program} \\\n" + " \\\n".join(f"  {flag}" for flag in flags) + f"\n{more}"
+
+
+@pytest.mark.parametrize(
+    ("before", "changed"),
+    [
+        pytest.param(unit("--port=80", '"--token=old secret"'), "flag --token", id="value"),
+        pytest.param(unit("--port=80"), "flag --token", id="new last flag"),
+        pytest.param(unit("--a=1", "--port=81", "--token=secret"), "flag --a, flag --port", id="removed and changed"),
+        pytest.param(unit("--port=80", "--token=secret", program="/opt/0/web"), "program", id="version"),
+        pytest.param(unit("--port=80", "--token=secret", more="Environment=KEY=secret\n"), WEB.unit_path, id="other line"),
+        pytest.param(unit("--token=secret", "--port=80"), WEB.unit_path, id="order"),
+        pytest.param("", WEB.unit_path, id="on the control node"),
+    ],
+)
+def test_reason_names_flags_without_their_values(before: str, changed: str) -> None:
+    facts = dataclasses.replace(up_to_date(), unit_text=before)
+    steps = _plan.plan(dataclasses.replace(WEB, unit=unit("--port=80", "--token=secret")), facts)
+    assert _plan.restart_reason(steps) == f"changed: {changed}"
+
+
+@pytest.mark.parametrize(
+    ("component", "files", "changed"),
+    [
+        pytest.param(WEB, {WATCHED: CHANGED_AFTER_START, NO_RESTART: CHANGED_AFTER_START}, WATCHED, id="watched"),
+        pytest.param(WEB, {CONFIG: {"changed": AFTER}}, CONFIG, id="written by an interrupted run"),
+        pytest.param(dataclasses.replace(WEB, files=WEB.files[1:]), {}, CONFIG, id="dropped"),
+    ],
+)
+def test_reason_names_files(component: Component, files: Mapping[str, Any], changed: str) -> None:
+    facts = with_unit(with_files(up_to_date(), files), inputs="older")
+    assert _plan.restart_reason(_plan.plan(component, facts)) == f"changed: {changed}"
 
 
 # --- digest of the inputs ----------------------------------------------------------------------------------------------

@@ -42,3 +42,15 @@ def test_no_message_without_a_restart() -> None:
 
 def test_message_after_a_restart() -> None:
     assert _progress.after("m2", {"etcd": {"at": 1.0, "seconds": 2.345}}) == ["m2: etcd is ready again after 2.3 s"]
+
+
+@pytest.mark.parametrize(
+    ("reasons", "lines"),
+    [
+        ({"etcd": "changed: flag --a"}, ["m2: etcd would be restarted (changed: flag --a)"]),
+        ({"etcd": "one\nm1: \x1b[2Jtwo"}, ["m2: etcd would be restarted (one m1: [2Jtwo)"]),
+        (["etcd"], []),
+    ],
+)
+def test_reasons_of_a_host_stay_text(reasons, lines) -> None:
+    assert _progress.explanations("m2", {"reasons": reasons}, preview=True) == lines
