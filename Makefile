@@ -37,7 +37,7 @@ UPGRADE_FROM := 1.36.4
 ARM64_PACKAGES := agnhost cni_plugins containerd coredns flannel flannel_cni kubernetes pause runc
 
 # The scenarios in LONG run only with test-all.
-LONG := arm64 cloud distributions events external heal journey large members members_moved official one_master ordinary pools reboot rotate runtimes server takeover upgrade_failure
+LONG := arm64 cloud distributions events external heal journey large members members_moved official one_master ordinary pools reboot rotate runtimes server takeover team upgrade_failure
 SCENARIOS := $(patsubst molecule/%/molecule.yml,%,$(wildcard molecule/*/molecule.yml))
 CORE := $(filter-out $(LONG),$(SCENARIOS))
 

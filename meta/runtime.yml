@@ -78,6 +78,7 @@ plugin_routing:
     etcd_quorum: {action_plugin: quorate.kubernetes.host_module}
     etcd_version: {action_plugin: quorate.kubernetes.host_module}
     flannel_network: {action_plugin: quorate.kubernetes.host_module}
+    history_info: {action_plugin: quorate.kubernetes.host_module}
     host_reset: {action_plugin: quorate.kubernetes.host_module}
     served_certificates: {action_plugin: quorate.kubernetes.host_module}
     timer: {action_plugin: quorate.kubernetes.host_module}

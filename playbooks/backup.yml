@@ -20,3 +20,6 @@
         tasks_from: archive
       # They are files of the control node.
       run_once: true
+
+- name: Release the lock of the cluster
+  import_playbook: stages/unlock.yml

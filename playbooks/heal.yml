@@ -239,3 +239,6 @@
       ansible.builtin.import_role:
         name: quorate.kubernetes.heal
         tasks_from: report
+
+- name: Release the lock of the cluster
+  import_playbook: stages/unlock.yml

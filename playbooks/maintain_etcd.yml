@@ -62,3 +62,6 @@
         tasks_from: maintain
       # One host maintains the whole cluster.
       run_once: true
+
+- name: Release the lock of the cluster
+  import_playbook: stages/unlock.yml

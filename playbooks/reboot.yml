@@ -168,3 +168,6 @@
   import_playbook: stages/hook.yml
   vars:
     __cluster_hook: after_run
+
+- name: Release the lock of the cluster
+  import_playbook: stages/unlock.yml

@@ -271,3 +271,6 @@
         tasks_from: verify_nodes
       # Any master can list all nodes.
       run_once: true
+
+- name: Release the lock of the cluster
+  import_playbook: stages/unlock.yml

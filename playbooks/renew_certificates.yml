@@ -32,3 +32,6 @@
         tasks_from: kubeconfig
       # It is a file of the control node.
       run_once: true
+
+- name: Release the lock of the cluster
+  import_playbook: stages/unlock.yml

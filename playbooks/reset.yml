@@ -60,3 +60,6 @@
       when: reset_delete_pki | bool and ansible_play_hosts | length == ansible_play_hosts_all | length
       # They are files of the control node.
       run_once: true
+
+- name: Release the lock of the cluster
+  import_playbook: stages/unlock.yml

@@ -139,3 +139,6 @@
 - name: Check that the run has done its plan
   import_playbook: stages/verify.yml
   when: not ansible_check_mode  # it needs the restored state
+
+- name: Release the lock of the cluster
+  import_playbook: stages/unlock.yml

@@ -6,3 +6,6 @@
   import_playbook: stages/rotation.yml
   vars:
     __rotate_names: [encryption, service_account]
+
+- name: Release the lock of the cluster
+  import_playbook: stages/unlock.yml

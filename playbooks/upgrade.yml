@@ -45,5 +45,7 @@
 - name: Run the hook after_run
   import_playbook: stages/hook.yml
   vars: {__cluster_hook: after_run}
+- name: Release the lock of the cluster
+  import_playbook: stages/unlock.yml
 - name: Name the workers that were left out
   import_playbook: stages/left_out.yml

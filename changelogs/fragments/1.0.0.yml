@@ -7,6 +7,7 @@ release_summary: |
   members of etcd, renew certificates, and rotate CAs and keys. Nodes run containerd, CRI-O or Docker, with flannel. Metrics and logs are optional.
   In a cloud, workers of pools join by themselves, a cloud controller manager looks after the nodes, and etcd gets new machines.
   Settings follow the size of the cluster, Events can have an etcd of their own, and a few broken workers do not stop a run.
+  A lock on the cluster keeps the runs of several control nodes apart, and ``history`` says who has changed what.
 
   It works with ansible-core 2.18 to 2.22, and needs no ``ansible.cfg``.
 
@@ -27,6 +28,7 @@ breaking_changes:
     those of the collection. Hosts that come from no inventory file need an absolute ``pki_directory``.
   - rotate_ca - ``rotate_accept_clients`` is called ``rotate_ignore_outdated_clients``.
   - container_runtime - the runtime also looks for plugins in ``/opt/cni/bin``. The next ``site`` restarts it on one node after the other. Pods keep running.
+  - all playbooks - a run restarts etcd or an API server only if it reaches a majority of the masters and members, also with ``--limit``. See ``cluster_lock_majority``.
   - roles - only ``cluster`` runs alone. The others fail and name the playbook to run.
   - all playbooks - a file or directory that is renamed as a backup is called ``PATH.backup-TIME`` instead of ``PATH.aside-TIME``.
 deprecated_features:

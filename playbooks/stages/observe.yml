@@ -19,5 +19,10 @@
       vars:
         __cluster_observes: inventory
 
+    - name: Take the lock of the cluster
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: lock
+
 - name: Observe every host
   import_playbook: observe_hosts.yml

@@ -38,4 +38,5 @@ class ActionModule(ActionBase):
             result = _host_action.connected(self, lambda: action.run(task_vars=variables), variables=variables)
         finally:
             action.cleanup()
+        _host_action.note_result(self, result, module=module, variables=variables)
         return _host_action.with_allowed_facts(result, facts=frozenset(), shared=bool(self._task.run_once))

@@ -17,6 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _progress
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _folder
 
 
 class ActionModule(_host_action.HostAction):
@@ -56,11 +57,15 @@ class ActionModule(_host_action.HostAction):
         host = str(task_vars.get("inventory_hostname", ""))
         if not self._task.check_mode:
             self._display_lines(_progress.before(host, components, plans))
+            planned = {one.name: reason for one, steps in zip(components, plans) if (reason := _plan.restart_reason(steps))}
+            _folder.of_this_run().note(host=host, planned=planned)
         arguments = _options.Components.for_module(self._task.args)
         result: dict[str, Any] = self._execute_module("quorate.kubernetes.components", module_args=arguments, task_vars=task_vars)
         if result.get("changed") and "observation" in result:
             # A restart can change the Node object and the state of applied objects, so these facts are no longer valid.
             result["observation"] = {**result["observation"], "node": None, "objects": None}
+        if not self._task.check_mode and "reasons" in result:
+            _folder.of_this_run().note(host=host, restarted=_progress.reasons(result))
         if not result.get("failed"):
             self._display_lines(_progress.explanations(host, result, preview=self._task.check_mode))
         self._display_lines(_progress.after(host, (result.get("observation") or {}).get("restarts") or {}))

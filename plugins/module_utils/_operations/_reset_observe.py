@@ -22,6 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _ob
 FAMILIES = ("iptables", "ip6tables")
 RECORDS = (
     "components",
+    "history",
     "artifacts.json",
     "artifact_digests.json",
     "certificates.json",

@@ -14,6 +14,7 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _executions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _folder
 
 INTERPRETER = "ansible_python_interpreter"
 
@@ -39,10 +40,12 @@ class HostAction(ActionBase):
         """Run a module on the host. All remote executions of the collection's action plugins use this method."""
         self._use_pipelining()
         variables = kwargs["task_vars"] = with_silent_discovery(kwargs.get("task_vars") or {}, delegate=self._task.delegate_to)
-        count(self, kind=_executions.MODULE, name=kwargs.get("module_name") or (args[0] if args else self._task.action))
+        module = kwargs.get("module_name") or (args[0] if args else self._task.action)
+        count(self, kind=_executions.MODULE, name=module)
         execute = super()._execute_module
         result = connected(self, lambda: execute(*args, **kwargs), variables=variables)
         result = with_allowed_facts(result, facts=self.FACTS, shared=bool(self._task.run_once))
+        note_result(self, result, module=module, variables=variables)
         if problem := _observation.problem(result):
             return {
                 "failed": True,
@@ -88,6 +91,12 @@ def count(action: ActionBase, *, kind: str, name: str) -> None:
     if action._connection.transport != "local":
         host = action._task.delegate_to or action._templar.available_variables["inventory_hostname"]
         _executions.note(host=str(host), kind=kind, name=str(name))
+
+
+def note_result(action: ActionBase, result: Mapping[str, Any], *, module: str, variables: Mapping[str, Any]) -> None:
+    """Tell the history of the run that a module has changed a host, or has failed. Messages are left out, because they may have secrets."""
+    if not action._task.check_mode and (outcomes := [key for key in ("changed", "failed") if result.get(key)]):
+        _folder.of_this_run().note(host=variables.get("inventory_hostname", ""), **dict.fromkeys(outcomes, module.rpartition(".")[2]))
 
 
 def with_silent_discovery(variables: dict[str, Any], *, delegate: str | None = None) -> dict[str, Any]:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the lock that prevents two runs on the same inventory at the same time.
 
-Two runs could otherwise each be allowed to stop a different etcd member, and quorum would be lost. The lock file names the process of Ansible
+It protects the files of this folder. The lock of the cluster is in the package _lock. The lock file names the process of Ansible
 and its start time. The lock ends with that process, even if the process is killed.
 """
 
@@ -41,20 +41,15 @@ def _take(folder: Path, *, process: int) -> str:
     except (OSError, ValueError):
         holder = {}
     pid = holder.get("process") if isinstance(holder, dict) else None
-    if isinstance(pid, int) and pid > 0 and pid != process and _still_runs(pid, started=holder.get("started")):
+    if isinstance(pid, int) and pid > 0 and pid != process and still_runs(pid, since=holder.get("started")):
         return (
             f"Another run is at work on {folder}: process {pid} of {holder.get('user')} on this machine, since {holder.get('since')} "
             f"({path}). Wait for it, or end it, and run again. Nothing was changed."
         )
-    now = {
-        "process": process,
-        "started": _started(process),
-        "user": _user(),
-        "since": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
-    }
+    own = {"process": process, "started": started(process), "user": user(), "since": now()}
     try:
         temporary = path.with_name(f"{NAME}.{process}")
-        temporary.write_text(json.dumps(now), "utf-8")
+        temporary.write_text(json.dumps(own), "utf-8")
         temporary.replace(path)
     except OSError:
         return ""  # An inventory in a read-only folder has no lock.
@@ -77,20 +72,24 @@ def _exclusive(folder: Path) -> Iterator[None]:
         os.close(descriptor)
 
 
-def _user() -> str:
+def now() -> str:
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+
+
+def user() -> str:
     try:
         return getpass.getuser()
     except (KeyError, OSError):
         return f"user {os.getuid()}"  # a container may run with a user that has no name
 
 
-def _still_runs(process: int, *, started: object) -> bool:
+def still_runs(process: int, *, since: object) -> bool:
     """Whether a process is the one that took the lock. Without start times, any process with its ID counts."""
-    now = _started(process)
-    return bool(now) and (now == started or UNKNOWN in (now, started))
+    found = started(process)
+    return bool(found) and (found == since or UNKNOWN in (found, since))
 
 
-def _started(process: int) -> str:
+def started(process: int) -> str:
     """Start time of a process, in a form that is only compared. Empty if there is no such process."""
     try:
         os.kill(process, 0)
@@ -99,7 +98,9 @@ def _started(process: int) -> str:
     except PermissionError:
         pass  # it belongs to another user
     try:
-        return (PROC / f"{process}/stat").read_text("utf-8").rpartition(")")[2].split()[19]
+        fields = (PROC / f"{process}/stat").read_text("utf-8").rpartition(")")[2].split()
+        # A process that was killed is a zombie until its parent has noticed.
+        return "" if fields[0] == "Z" else fields[19]
     except (OSError, IndexError):
         return _started_by_ps(process) or UNKNOWN
 

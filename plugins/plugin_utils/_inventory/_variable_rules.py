@@ -120,6 +120,7 @@ _PASSPHRASE = Rule("a text of at least 16 characters", lambda value: value == ""
 
 RULES: Mapping[str, Rule] = {
     "addons_coredns_replicas": _numbers("a number of pods", 1),
+    "cluster_history_length": _numbers("a number of runs", 1),
     "cluster_size": _numbers("a number of nodes", 0),
     "addons_metrics_server_replicas": _numbers("a number of pods", 1),
     "addons_ready_timeout": _WAIT,

@@ -33,6 +33,7 @@ def cluster(topology: Topology, groups: Mapping[str, Sequence[str]], *, leaves_o
     only_workers = [name for name in topology["nodes"] if name not in needed]
     return _model.Cluster(
         only_workers=only_workers,
+        lock=list(dict.fromkeys([*topology["masters"], *topology["etcd"]])),
         may_leave_out=len(only_workers) // LEFT_OUT_SHARE if leaves_out else 0,
         hosts=list(topology["in_use"]),
         etcd=list(topology["etcd"]),

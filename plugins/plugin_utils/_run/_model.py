@@ -27,6 +27,7 @@ class Cluster:
     masters: Hosts = ()
     nodes: Hosts = ()
     only_workers: Hosts = ()  # no masters, members or spares
+    lock: Hosts = ()  # masters, then other members; all runs claim them in this order, so one of two that race gets all
     may_leave_out: int = 0  # so many of them may fail without stopping the run
     inventory: Hosts = ()  # also unused spares and replaced members
     leaving: Hosts = ()

@@ -25,6 +25,12 @@ cluster_size: 0
 # Where Events are stored: shared with all other objects, or in a separate etcd on the same hosts. With auto the size decides, except in older clusters.
 cluster_events_store: auto
 
+# Whether a run restarts members of etcd and API servers only while it holds the lock on a majority of the masters and members.
+cluster_lock_majority: true
+
+# How many runs the playbook history lists.
+cluster_history_length: 20
+
 # Port of each API server, and of the load balancer on each node.
 cluster_api_port: 6443
 cluster_api_local_port: 7443

@@ -38,6 +38,17 @@ argument_specs:
           - With V(0) it is the largest number that the inventory has had, with the maximum of its pools.
         type: int
         default: 0
+      cluster_history_length:
+        description:
+          - How many runs the playbook C(history) lists.
+        type: int
+        default: 20
+      cluster_lock_majority:
+        description:
+          - Whether a run restarts members of etcd and API servers only while it holds the lock on a majority of the masters and members.
+          - Turn it off for one run, if most of them are unreachable and no other run is at work. See docs/howto/team.md.
+        type: bool
+        default: true
       cluster_events_store:
         description:
           - Where Events are stored. V(shared) is the etcd of all other objects. V(separate) is a second etcd on the same hosts.

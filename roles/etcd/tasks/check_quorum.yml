@@ -13,3 +13,8 @@
     # This alarm does not affect the quorum. If the database is full of live data, only a restart with a larger quota helps.
     ignore_alarms: [NOSPACE]
   register: etcd_before_restart
+
+- name: Check that this run still holds the lock of the cluster
+  quorate.kubernetes.cluster_lock:
+    state: held
+    majority: "{{ cluster_lock_majority | default(true) }}"

@@ -1,5 +1,5 @@
 ---
-- name: Take the lock
+- name: Take the lock of the inventory
   ansible.builtin.include_role:
     name: quorate.kubernetes.cluster
     tasks_from: check
@@ -7,7 +7,12 @@
     __cluster_lock: true
     __cluster_run: "{{ cluster_topology.run }}"
 
-# The task before has begun a new plan.
+- name: Take the lock of the cluster
+  ansible.builtin.include_role:
+    name: quorate.kubernetes.cluster
+    tasks_from: lock
+
+# The first task has begun a new plan.
 - name: Put the decision into the plan again
   ansible.builtin.import_tasks: plan.yml
 

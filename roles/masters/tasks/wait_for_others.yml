@@ -7,3 +7,9 @@
     wait: "{{ 0 if ansible_check_mode else masters_ready_timeout }}"
   # Starting an API server that is down makes nothing worse, so it needs no check.
   when: __masters_others | length > 0 and __masters_api_server_runs
+
+- name: Check that this run still holds the lock of the cluster
+  quorate.kubernetes.cluster_lock:
+    state: held
+    majority: "{{ cluster_lock_majority | default(true) }}"
+  when: __masters_others | length > 0 and __masters_api_server_runs

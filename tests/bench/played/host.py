@@ -22,7 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _node_plan, _object_record
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
-from tests import observations
+from tests import claims, observations
 
 # All played hosts share a key, which protects nothing.
 KEY = ec.derive_private_key(1, ec.SECP256R1())
@@ -39,6 +39,8 @@ class Host:
     def __init__(self, folder: Path, name: str) -> None:
         self.name, self._folder = name, folder
         self.state = json.loads((folder / f"{name}.json").read_text())
+        self.root = folder / name
+        """Has the real files of its lock and its history."""
 
     @classmethod
     def create(cls, folder: Path, name: str, address: str) -> Host:
@@ -97,6 +99,9 @@ class Host:
                 "quorum": runs,
             }
         return {"ansible_facts": {"host_observation": observation}}
+
+    def history_info(self, given):
+        return {"runs": [json.loads(path.read_text()) for path in sorted(claims.history(self.root).glob("*.json"))[-given["number"] :]]}
 
     def artifacts(self, given):
         self.state["artifacts"].update({one["path"]: one["sha256"] for one in given["files"]})
@@ -162,6 +167,8 @@ class Host:
             "reloaded": record["reloaded"],
             **{name: [] for name in ("named_keys", "altered", "drift")},
         }
+        if component.name == "etcd":
+            claims.history(self.root).with_name("components").mkdir(parents=True, exist_ok=True)
         if component.name == "kubelet":
             self._register(version=Path(program).parent.name)
 

@@ -12,6 +12,7 @@ import traceback
 from collections.abc import Iterator
 from pathlib import Path
 
+from tests import claims
 from tests.bench.played.host import Host
 
 ARGUMENTS = "ANSIBLE_MODULE_ARGS"
@@ -45,6 +46,9 @@ def serve(folder: Path, calls: list[tuple[str, str, dict]]) -> Iterator[str]:
                 # The connection stays open, and other hosts go on answering.
                 hanging.append(self.request.dup())
                 self.request.close()
+                return
+            if claims.is_script(program.encode()):
+                self.wfile.write(b"\n" if "sh" in host.state.get("fails", ()) else claims.run(program.encode(), root=host.root))
                 return
             try:
                 module, arguments = call_of(program)

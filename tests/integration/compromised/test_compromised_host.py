@@ -23,7 +23,7 @@ SECRET = "KEY-OF-THE-AUTHORITY"
 # These send nothing to the hosts. Three of them start the playbooks heal and renew_certificates, which are tested here.
 WITHOUT_HOSTS = ("heal_by_event", "monitoring", "schedule_renewal", "user_data", "watch_etcd")
 # The module that shows that these playbooks have reached a host. The others observe the hosts.
-WITHOUT_OBSERVATION = {"heal": "etcd_info", "kubeconfig": "manifests", "smoke_test": "smoke_test"}
+WITHOUT_OBSERVATION = {"heal": "etcd_info", "history": "history_info", "kubeconfig": "manifests", "smoke_test": "smoke_test"}
 PLAYBOOKS = sorted(path.stem for path in (ROOT / "playbooks").glob("*.yml") if path.stem not in WITHOUT_HOSTS)
 
 OBSERVATION: dict[str, Any] = {
@@ -64,6 +64,9 @@ class ControlNode:
         interpreter.parent.mkdir()
         interpreter.write_text(f"#!{sys.executable}\n{(HERE / 'fake_python.py').read_text(encoding='utf-8')}", encoding="utf-8")
         interpreter.chmod(0o700)
+        # The lock of the cluster is taken with sh. The hosts of all tests would share one.
+        interpreter.with_name("sh").write_text("#!/bin/sh\ncat >/dev/null\necho claim granted\n", encoding="utf-8")
+        interpreter.with_name("sh").chmod(0o700)
         host = {"ansible_connection": "local", "ansible_python_interpreter": str(interpreter)}
         groups = {
             "all": {"vars": {**host, "artifacts_source": "directory", "artifacts_directory": str(folder)}},
@@ -106,6 +109,7 @@ class ControlNode:
             "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"),
             "ANSIBLE_HOME": str(self.folder / "ansible"),
             "ANSIBLE_NOCOLOR": "1",
+            "PATH": f"{self.folder / 'host'}:{os.environ['PATH']}",
         }
         done = subprocess.run(
             [

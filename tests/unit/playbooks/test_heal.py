@@ -52,10 +52,14 @@ class Heal:
         _link(ROOT, self._collection, skip="plugins")
         _link(ROOT / "plugins", self._collection / "plugins", skip="action")
         _link(ROOT / "plugins/action", actions, skip="host_module.py")
+        # The lock of the cluster is taken with this program instead of ssh.
+        (ssh := folder / "ssh").write_text("#!/bin/sh\ncat >/dev/null\necho claim granted\n", encoding="utf-8")
+        ssh.chmod(0o700)
         (actions / "host_module.py").write_text(FAKE_ACTION, encoding="utf-8")
         groups = {"masters": ["m1"], "workers": ["m1"], "etcd": ["e1", "e2", "e3"], "etcd_spares": ["s1"]}
         addresses = {name: f"192.0.2.{number}" for number, name in enumerate(["m1", "e1", "e2", "e3", "s1"], 1)}
         hosts = {group: {"hosts": {name: {"ansible_host": addresses[name]} for name in names}} for group, names in groups.items()}
+        hosts["all"] = {"vars": {"ansible_ssh_executable": str(ssh)}}
         (self.inventory / "hosts.yml").write_text(yaml.safe_dump(hosts), encoding="utf-8")
         self.record.write_text(RECORD, encoding="utf-8")
 

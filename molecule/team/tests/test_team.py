@@ -1,0 +1,148 @@
+"""Two control nodes and one cluster. Each test continues from the state that the previous one left."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from tests.cluster.availability import assert_available
+from tests.cluster.hosts import run_command, start_times
+from tests.cluster.playbook import Run, assert_ok, assert_unchanged, environment, kill_process_tree, playbook_command
+from tests.cluster.wait import wait_until
+
+MASTERS = ["m1", "m2", "m3"]
+CLAIMS = "/run/quorate-lock"
+FLAGS = {"masters_api_server_flags": {"event-ttl": "2h0m7s"}}
+# It fails for the addresses in the file cut.
+SSH = '#!/bin/sh\nfor word; do grep -qFx -e "$word" "${0%/*}/cut" && { echo "No route to host" >&2; exit 255; }; done\nexec ssh "$@"\n'
+
+
+class ControlNode:
+    """A copy of the inventory, from which one person runs playbooks."""
+
+    def __init__(self, folder: Path, inventory: Path) -> None:
+        self.folder, self.process = folder, None
+        shutil.copytree(inventory, folder / "inventory")
+        (folder / "ssh").write_text(SSH)
+        (folder / "ssh").chmod(0o700)
+        self.cut_off()
+        wait = f"touch {folder}/paused; until [ -e {folder}/go ]; do sleep 0.2; done"
+        (folder / "pause.yml").write_text(
+            json.dumps([{"name": "Pause", "ansible.builtin.debug": {"msg": f"{{{{ lookup('pipe', '{wait}') }}}}"}}])
+        )
+
+    def cut_off(self, *addresses):
+        (self.folder / "cut").write_text("\n".join(addresses))
+
+    def start(self, name, *arguments, **variables):
+        variables = {"ansible_ssh_executable": str(self.folder / "ssh"), **variables}
+        command = playbook_command(
+            name, inventory=self.folder / "inventory", arguments=(*arguments, f"--extra-vars={json.dumps(variables)}")
+        )
+        with (self.folder / "log").open("w") as log:
+            settings = {**environment(), "GITLAB_USER_LOGIN": self.folder.name}
+            self.process = subprocess.Popen(command, stdout=log, stderr=log, stdin=subprocess.DEVNULL, env=settings)
+        return self
+
+    def pause_at(self, hook, **variables):
+        self.start("site", cluster_hooks={hook: str(self.folder / "pause.yml")}, **variables)
+        wait_until(f"the hook {hook}", lambda: (self.folder / "paused").exists() or self.process.poll() is not None, within=240)
+        assert self.process.poll() is None, self.result().last_lines
+
+    def result(self) -> Run:
+        (self.folder / "go").touch()
+        return Run(self.process.wait(600), (self.folder / "log").read_text())
+
+    def run(self, name, *arguments, **variables) -> Run:
+        return self.start(name, *arguments, **variables).result()
+
+    def crash(self):
+        """End the run with its keepers, which have its command line."""
+        kill_process_tree(self.process.pid)
+        for path in Path("/proc").glob("[0-9]*/cmdline"):
+            with contextlib.suppress(OSError):
+                if str(self.folder / "inventory").encode() in path.read_bytes():
+                    os.kill(int(path.parent.name), signal.SIGKILL)
+        self.process.wait()
+
+
+@pytest.fixture
+def anna(tmp_path, inventory):
+    yield (one := ControlNode(tmp_path / "anna", inventory))
+    one.crash()
+
+
+@pytest.fixture
+def bert(tmp_path, inventory):
+    yield (one := ControlNode(tmp_path / "bert", inventory))
+    one.crash()
+
+
+def claimed(hosts):
+    return [name for name in MASTERS if hosts[name].file(CLAIMS).exists]
+
+
+def test_preview_names_the_flag_but_not_its_value(anna):
+    assert "m2: kube-apiserver would be restarted (changed: flag --event-ttl)" in assert_ok(anna.run("site", "--check", **FLAGS)).output
+
+
+def test_one_of_two_racing_runs_changes_the_cluster(anna, bert, api, addresses, hosts):
+    with assert_available(api, addresses, through="m1", servers=MASTERS):
+        runs = {one.folder.name: one.result() for one in [anna.start("site", **FLAGS), bert.start("site", **FLAGS)]}
+    winner, loser = sorted(runs, key=lambda name: runs[name].code)
+    assert_ok(runs[winner])
+    assert f"Another run is at work on this cluster: site.yml of {winner} on " in runs[loser].flat_output, runs[loser].last_lines
+    assert claimed(hosts) == []
+    report = assert_ok(bert.run("history", cluster_history_length=1)).output
+    assert re.findall(r"site.yml, by (\w+)", report) == [winner]
+    assert "restarted kube-apiserver on m1, m2, m3 (changed: flag --event-ttl)" in report
+    assert "finished at" in report
+    assert "(changed: flag --event-ttl)" in run_command(hosts["m2"], "journalctl --unit kube-apiserver --no-pager | grep quorate")
+    assert "2h0m7s" not in run_command(hosts["m2"], "cat /var/lib/quorate/history/*")
+
+
+def test_lock_works_without_etcd_and_the_api_and_ends_with_a_killed_run(anna, bert, hosts):
+    anna.pause_at("before_run", **FLAGS)
+    for name in MASTERS:
+        run_command(hosts[name], "systemctl kill --signal=STOP etcd kube-apiserver")
+    try:
+        assert "site.yml of anna" in bert.run("renew_certificates").flat_output
+        kill_process_tree(anna.process.pid)
+        wait_until("the release", lambda: claimed(hosts) == [], within=8)
+    finally:
+        for name in MASTERS:
+            run_command(hosts[name], "systemctl kill --signal=CONT etcd kube-apiserver")
+    assert_ok(bert.run("status", status_wait=120))
+
+
+def test_lock_of_a_lost_control_node_ends_by_itself(anna, bert, hosts):
+    anna.pause_at("before_run", **FLAGS)
+    anna.crash()
+    assert claimed(hosts) == MASTERS
+    assert "m1 has a lock of site.yml of anna" in assert_unchanged(assert_ok(bert.run("site", **FLAGS))).output
+
+
+def test_run_that_is_cut_off_from_the_majority_restarts_nothing(anna, bert, hosts, addresses):
+    before = {name: start_times(hosts[name]) for name in MASTERS}
+    anna.pause_at("before_host")
+    anna.cut_off(addresses["m2"], addresses["m3"])
+    bert.cut_off(addresses["m1"])
+    bert.pause_at("before_run", **FLAGS)
+    run = anna.result()
+    assert "holds the lock of the cluster on only 1 of 3" in run.flat_output, run.last_lines
+    assert {name: start_times(hosts[name]) for name in MASTERS} == before
+    kill_process_tree(bert.process.pid)
+
+
+def test_claim_returns_after_a_reboot(anna, hosts):
+    assert_ok(anna.run("reboot", reboot_all=True, upgrade_drain=False, **FLAGS))
+    assert claimed(hosts) == []
+    assert "changed reboot on " in assert_ok(anna.run("history", cluster_history_length=1)).output

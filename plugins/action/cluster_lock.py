@@ -1,0 +1,145 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action plugin of the module cluster_lock."""
+
+from __future__ import annotations
+
+import contextlib
+import secrets
+import shutil
+import signal
+import time
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ansible.errors import AnsibleError
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import wait_until
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _decision, _host_action, _run_lock, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _folder, _holder, _keeper
+
+ARGUMENT_SPEC: dict[str, Any] = {
+    "host": {"type": "str", "default": ""},
+    "majority": {"type": "bool", "default": True},
+    "state": {"type": "str", "choices": ["claimed", "held", "released"], "required": True},
+}
+
+ANSWER_SECONDS = 45
+RELEASE_SECONDS = 10
+
+
+class NoAnswer(BaseException):
+    """A host keeps the connection open, but does not answer. It is no Exception, because connections retry after those."""
+
+
+@contextlib.contextmanager
+def _at_most(seconds: int) -> Iterator[None]:
+    def interrupt(*_signal: object) -> None:
+        raise NoAnswer
+
+    # The keyword timeout of a task uses this signal too.
+    handler, left = signal.signal(signal.SIGALRM, interrupt), signal.alarm(seconds)
+    try:
+        yield
+    finally:
+        signal.alarm(left)
+        signal.signal(signal.SIGALRM, handler)
+
+
+def _lacks_majority(folder: _folder.Folder) -> str:
+    """Which hosts the run lacks for a majority; empty if it has one."""
+    hosts, missing = folder.hosts(), folder.missing()
+    if not hosts or 2 * len(missing) < len(hosts):
+        return ""
+    causes = "; ".join(f"{host}: {cause.rstrip('.')}" for host, cause in missing.items())
+    return f"This run holds the lock of the cluster on only {len(hosts) - len(missing)} of {len(hosts)} masters and members of etcd ({causes})."
+
+
+class ActionModule(_host_action.HostAction):
+    """Take, check or release the lock."""
+
+    _supports_check_mode = True
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        result: dict[str, Any] = {**super().run(tmp, task_vars), "changed": False, "enough": True}
+        arguments = _arguments.validated(self, ARGUMENT_SPEC)
+        if self._task.check_mode:
+            return result
+        verb = {"claimed": self._take, "held": self._check, "released": self._release}[arguments["state"]]
+        try:
+            return {**result, **verb(_folder.of_this_run(), arguments, task_vars or {})}
+        except _decision.Refused as error:
+            return {**result, "failed": True, "msg": str(error)}
+
+    def _take(self, folder: _folder.Folder, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        cluster, host = _run_plan.current(task_vars).cluster, arguments["host"]
+        claim = folder.claim()
+        if not claim:
+            chosen = set(task_vars["ansible_play_hosts_all"]).intersection(cluster.inventory)
+            run = f"{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}-{secrets.token_hex(4)}"
+            claim = _claim.Claim(run, _holder.of_this_run(task_vars), sorted(chosen) if chosen <= set(cluster.only_workers) else ())
+        # The playbook heal asks again, with other members.
+        folder.begin(claim, hosts=cluster.lock)
+        if not folder.keeper(host).exists():
+            self._use_pipelining()
+            answer, asked = self._wait_for_claim(claim, host=host)
+            folder.answered(host, answer, asked=asked)
+            # A host that has refused a password must not be asked again and again.
+            if not answer.cause:
+                _keeper.Keeper(claim, host=host, folder=folder, ask=self._ask).start(process=_run_lock.this_run())
+        return {"enough": bool(claim.workers) and folder.keeper(host).exists()}
+
+    def _wait_for_claim(self, claim: _claim.Claim, *, host: str) -> tuple[_claim.Answer, float]:
+        """The answer of a host, and when it was asked. Another claim is waited out, unless its renewal shows that its run lives."""
+        first, end = None, time.monotonic() + _claim.LIFE_SECONDS + _claim.RENEWAL_SECONDS
+        while True:
+            asked, answer = time.time(), self._ask(_claim.script(claim))
+            if not answer.holder:
+                return answer, asked
+            if not first:
+                first = answer
+                self._display.display(
+                    f"{host} has a lock of {answer.holder}. If that run has died, it ends within {_claim.LIFE_SECONDS} s."
+                )
+            elif answer != first or time.monotonic() > end:
+                raise _decision.Refused(
+                    f"Another run is at work on this cluster: {answer.holder} (as {host} says). Wait for it, or end it, and run again. "
+                    "Nothing was changed."
+                )
+            time.sleep(1)
+
+    def _ask(self, script: bytes) -> _claim.Answer:
+        try:
+            with _at_most(ANSWER_SECONDS):
+                done = _host_action.connected(self, lambda: self._low_level_execute_command("sh", in_data=script), variables={})
+        except NoAnswer:
+            return _claim.Answer(cause=f"it has not answered within {ANSWER_SECONDS} s")
+        except (AnsibleError, OSError) as error:
+            return _claim.Answer(cause=one_line(str(error)) or "it is unreachable")
+        return _claim.answer(done["stdout"], done["stderr"])
+
+    def _check(self, folder: _folder.Folder, arguments: Mapping[str, Any], _task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        hosts = folder.hosts()
+        # A host that has just rebooted gets its claim with the next renewal.
+        can_return = 2 * sum(folder.keeper(host).exists() for host in hosts) > len(hosts)
+        if arguments["majority"] and not wait_until(lambda: not _lacks_majority(folder), timeout=_claim.LIFE_SECONDS * can_return):
+            raise _decision.Refused(
+                f"{_lacks_majority(folder)} Another run may be at work on the others, so this one restarts no member and no API server. "
+                "Run again when they are reachable. If you are sure that no other run is at work, add -e cluster_lock_majority=false."
+            )
+        return {}
+
+    def _release(self, folder: _folder.Folder, _arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        if not folder.claim():
+            return {}
+        lost = set(task_vars["ansible_play_hosts_all"]).difference(task_vars["ansible_play_hosts"])
+        folder.note(absent=sorted({*lost, *_run_plan.left_out(task_vars)}))
+        held = set(folder.hosts()).difference(folder.missing())
+        with contextlib.ExitStack() as files:
+            keepers = [files.enter_context(folder.keeper(host).open("rb")) for host in held]
+            shutil.rmtree(folder.path, ignore_errors=True)
+            # A CI job may end all processes as soon as Ansible has ended.
+            wait_until(lambda: not any(map(_keeper.is_alive, keepers)), timeout=RELEASE_SECONDS, poll=_keeper.POLL_SECONDS)
+        return {}

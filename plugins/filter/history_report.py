@@ -1,0 +1,58 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: history_report
+short_description: List the runs that have changed the cluster
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - Merges the records of several hosts. Invalid records are left out.
+extends_documentation_fragment:
+  - quorate.kubernetes._internal.filter
+positional: _input
+options:
+  _input:
+    description:
+      - The records that M(quorate.kubernetes.history_info) has returned on all hosts.
+    type: list
+    elements: raw
+    required: true
+  most:
+    description:
+      - How many of the newest runs to list.
+    type: int
+    required: true
+"""
+
+EXAMPLES = r"""
+report: "{{ [] | quorate.kubernetes.history_report(most=20) }}"
+"""
+
+RETURN = r"""
+_value:
+  description: The lines of the report.
+  type: list
+  elements: str
+  sample: ["2026-03-02T09:15:00Z site, by anna on laptop", "  changed certificates on m1", "  finished at 2026-03-02T09:16:10Z"]
+"""
+
+from collections.abc import Callable, Sequence
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _history
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+
+
+def history_report(_input: Sequence[Any], *, most: int) -> list[str]:
+    return _history.lines(_history.merged(plain(_input), most=int(most)))
+
+
+class FilterModule:
+    """The filter history_report."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        return {"history_report": history_report}

@@ -1,0 +1,57 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: cluster_lock
+short_description: Keep other runs from changing the cluster
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - The lock of a cluster is a claim on each master and member of etcd. It needs neither the API nor etcd.
+  - A process of the control node renews each claim while the run lives, and stores the record of the run for the playbook C(history).
+    A claim that is not renewed ends after 60 seconds.
+  - A run that is limited to workers claims only these workers, on one host.
+  - It never reports a change, because no claim outlasts its run. In check mode it does nothing.
+extends_documentation_fragment:
+  - quorate.kubernetes._attributes
+  - quorate.kubernetes._attributes.action
+  - quorate.kubernetes._internal
+options:
+  host:
+    description:
+      - With O(state=claimed), the host that the task is delegated to.
+    type: str
+    default: ""
+  majority:
+    description:
+      - Whether O(state=held) needs a majority of the hosts.
+    type: bool
+    default: true
+  state:
+    description:
+      - V(claimed) takes the claim on one host. It fails if another run holds it, but not if the host is unreachable.
+      - V(held) fails if the run has asked for the lock, and does not hold it on a majority of the hosts now.
+      - V(released) records that the run has finished, and gives all claims back.
+    type: str
+    choices: [claimed, held, released]
+    required: true
+seealso:
+  - module: quorate.kubernetes.history_info
+"""
+
+EXAMPLES = r"""
+- name: Check that this run still holds the lock
+  quorate.kubernetes.cluster_lock:
+    state: held
+"""
+
+RETURN = r"""
+enough:
+  description: Whether the run needs no claim on a further host.
+  returned: always
+  type: bool
+"""

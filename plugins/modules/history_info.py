@@ -1,0 +1,58 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: history_info
+short_description: Read the records of the runs that have changed the cluster
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - Masters and members of etcd have these records. M(quorate.kubernetes.cluster_lock) writes them.
+extends_documentation_fragment:
+  - quorate.kubernetes._attributes.info_module
+  - quorate.kubernetes._internal
+options:
+  number:
+    description:
+      - How many of the newest records to return.
+    type: int
+    default: 20
+"""
+
+EXAMPLES = r"""
+- name: Read the last five runs
+  quorate.kubernetes.history_info:
+    number: 5
+"""
+
+RETURN = r"""
+runs:
+  description: The records, the oldest first.
+  returned: success
+  type: list
+  elements: dict
+  sample: [{user: anna, playbook: site, state: finished, changes: {components: [m1]}}]
+"""
+
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
+from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _history_files
+
+ARGUMENT_SPEC: dict[str, Any] = {"number": {"type": "int", "default": 20}}
+
+
+def main() -> None:
+    module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
+    with module.failing_on(_host.HostError, OSError, prefix="Reading the history failed"):
+        runs = _history_files.newest(module.params["number"])
+    module.exit_json(changed=False, runs=runs)
+
+
+if __name__ == "__main__":
+    main()

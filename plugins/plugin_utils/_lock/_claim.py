@@ -1,0 +1,132 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the claim of a run on one host. The claims on the masters and members of etcd are the lock of a cluster.
+
+The host runs a shell script instead of a module, because a claim is also given back after Ansible has ended and deleted what it builds modules with.
+Runs of different versions read each other's claims, so their path and lines must not change.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import hashlib
+import json
+import shlex
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _history_files
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+
+DIRECTORY = "/run/quorate-lock"
+
+RENEWAL_SECONDS = 10
+TRUSTED_SECONDS = 30
+"""A run relies on a claim for this long. The rest of its life is for a restart that has just been allowed."""
+LIFE_SECONDS = 60
+
+# The lines of a claim: the uptime at its last renewal, its holder, and a digest of each of its workers or "*".
+_SCRIPT = """
+claim() {
+    exec 9<"${claims%/*}" && flock -w 10 9 || exit 1
+    if [ -n "$record" ] && [ -d "${history%/*}/components" ]; then
+        mkdir -p "$history" && printf '%s\\n' "$record" >"$history/.$run" && mv "$history/.$run" "$history/$run.json"
+    fi
+    if [ "$verb" = release ]; then
+        rm -f "$claims/$run"
+        rmdir "$claims" 2>/dev/null
+        echo claim released
+        return
+    fi
+    now=$(cut -d. -f1 /proc/uptime)
+    for other in "$claims"/*; do
+        [ -f "$other" ] && [ "$other" != "$claims/$run" ] || continue
+        renewed=$(head -n 1 "$other")
+        if [ $((now - renewed)) -ge "$life" ]; then
+            rm "$other"
+            continue
+        fi
+        tail -n +3 "$other" | grep -qFx -e '*' -e "$hosts"
+        if [ $? -ne 1 ] || [ "$hosts" = '*' ]; then
+            printf 'claim held %s %s\\n' "$renewed" "$(sed -n 2p "$other")"
+            return
+        fi
+    done
+    mkdir -p "$claims" && printf '%s\\n' "$now" "$holder" "$hosts" >"$claims/.$run" && mv "$claims/.$run" "$claims/$run" && echo claim granted
+}
+umask 077
+claim </dev/null
+"""
+
+
+@dataclasses.dataclass(frozen=True)
+class Claim:
+    """What a run asks for.
+
+    Attributes:
+        run: ID of the run, which begins with its time.
+        holder: who runs what, from where and since when.
+        workers: the only hosts that the run changes; empty if it may change all.
+    """
+
+    run: str
+    holder: Mapping[str, str]
+    workers: Sequence[str] = ()
+
+
+@dataclasses.dataclass(frozen=True)
+class Answer:
+    """What a host says to a claim.
+
+    Attributes:
+        cause: why the claim is not granted; empty if it is.
+        holder: the other run, if that is the cause.
+        renewed: changes whenever the other run renews its claim.
+    """
+
+    cause: str = ""
+    holder: str = ""
+    renewed: str = ""
+
+
+def script(claim: Claim, *, release: bool = False, record: Mapping[str, Any] | None = None) -> bytes:
+    """The input for C(sh) that takes, renews or releases a claim. It also stores the record of the run, if the host belongs to a cluster."""
+    values = {
+        "verb": "release" if release else "take",
+        "claims": DIRECTORY,
+        "history": _history_files.DIRECTORY,
+        "life": str(LIFE_SECONDS),
+        "run": claim.run,
+        "holder": json.dumps(claim.holder),
+        "hosts": "\n".join(map(digest, claim.workers)) or "*",
+        "record": json.dumps(record) if record else "",
+    }
+    return ("".join(f"{name}={shlex.quote(value)}\n" for name, value in values.items()) + _SCRIPT).encode()
+
+
+def digest(host: str) -> str:
+    """A short word for any name of a host."""
+    return hashlib.sha256(host.encode()).hexdigest()[:12]
+
+
+def answer(output: str, errors: str) -> Answer:
+    """Parse what the script has printed. A login shell may have printed other lines before."""
+    words = next((line for line in reversed(output.splitlines()) if line.startswith("claim ")), "").split(maxsplit=3)[1:]
+    if words == ["granted"]:
+        return Answer()
+    if words[:1] != ["held"]:
+        return Answer(cause=one_line(errors) or "it gave no answer")
+    _held, renewed, text, *_padding = [*words, "", ""]
+    try:
+        holder = describe(json.loads(text))
+    except (ValueError, RecursionError):
+        holder = describe({})
+    return Answer(cause=f"it is held for {holder}", holder=holder, renewed=renewed)
+
+
+def describe(holder: Any) -> str:
+    """The holder of a claim in words. A host may have returned anything."""
+    known = holder if isinstance(holder, Mapping) else {}
+    playbook, user, machine, since = (one_line(str(known.get(key) or "unknown")) for key in ("playbook", "user", "machine", "since"))
+    return f"{playbook} of {user} on {machine}, since {since}"

@@ -1,0 +1,83 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: what the tasks and the keepers of a run share on the control node.
+
+The folder exists while the run has claims. It lies in the temporary folder of the run, so Ansible deletes it at the latest when it ends.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import json
+import os
+import time
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim
+
+
+@dataclasses.dataclass(frozen=True)
+class Folder:
+    """The files of the lock of a run."""
+
+    path: Path
+
+    @property
+    def events(self) -> Path:
+        """What the run has done, a line of JSON each. The keepers release their claims when it is deleted."""
+        return self.path / "events"
+
+    def keeper(self, host: str) -> Path:
+        """The keeper of a host holds a lock on this file while it lives."""
+        return self.path / f"{_claim.digest(host)}.keeper"
+
+    def begin(self, claim: _claim.Claim, *, hosts: Sequence[str]) -> None:
+        self.path.mkdir(exist_ok=True)
+        self.events.touch()
+        self._write("claim", {"claim": dataclasses.asdict(claim), "hosts": list(hosts)})
+
+    def claim(self) -> _claim.Claim | None:
+        """None if this run has not asked for the lock, or has released it."""
+        found = self._read("claim")
+        return _claim.Claim(**found["claim"]) if found else None
+
+    def hosts(self) -> list[str]:
+        return list(self._read("claim").get("hosts", ()))
+
+    def note(self, **event: Any) -> None:
+        """Add an event for the history, if the run has the lock."""
+        with contextlib.suppress(FileNotFoundError), open(os.open(self.events, os.O_WRONLY | os.O_APPEND), "wb", buffering=0) as file:
+            # Appending is atomic, so no lock is needed.
+            file.write(json.dumps(event).encode() + b"\n")
+
+    def answered(self, host: str, answer: _claim.Answer, *, asked: float) -> None:
+        """Keep the answer of a host. A lost connection does not end an earlier grant, but another holder does."""
+        name = _claim.digest(host)
+        granted = asked if not answer.cause else 0 if answer.holder else self._read(name).get("granted", 0)
+        self._write(name, {"granted": granted, "cause": answer.cause})
+
+    def missing(self) -> dict[str, str]:
+        """The hosts whose claim the run cannot rely on now, and why."""
+        found = {host: self._read(_claim.digest(host)) for host in self.hosts()}
+        # Not the monotonic clock, which stands still while a laptop sleeps.
+        lapsed = {host: one for host, one in found.items() if not 0 <= time.time() - one.get("granted", 0) < _claim.TRUSTED_SECONDS}
+        return {host: one.get("cause") or "the claim was not renewed" for host, one in lapsed.items()}
+
+    def _read(self, name: str) -> dict[str, Any]:
+        try:
+            return dict(json.loads((self.path / name).read_text("utf-8")))
+        except FileNotFoundError:
+            return {}
+
+    def _write(self, name: str, content: dict[str, Any]) -> None:
+        (temporary := self.path / f"{name}.{os.getpid()}").write_text(json.dumps(content), "utf-8")
+        temporary.replace(self.path / name)
+
+
+def of_this_run() -> Folder:
+    return Folder(Path(_ansible.setting("DEFAULT_LOCAL_TMP"), "quorate-lock"))

@@ -1,0 +1,96 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the keeper, a process of the control node that renews one claim while its run lives, and then releases it.
+
+It is forked from the task that has taken the claim, so it reaches the host with the connection and the privileges of the inventory.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import json
+import os
+import signal
+import time
+from collections.abc import Callable
+from typing import IO
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_lock
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _folder, _history
+
+POLL_SECONDS = 0.05
+PROCESS_POLL_SECONDS = 0.5
+
+Ask = Callable[[bytes], _claim.Answer]
+"""Has the host run a script."""
+
+
+class Keeper:
+    """Keeps the claim on one host."""
+
+    def __init__(self, claim: _claim.Claim, *, host: str, folder: _folder.Folder, ask: Ask) -> None:
+        self._claim, self._host, self._folder, self._ask = claim, host, folder, ask
+        self._terminated = False
+
+    def start(self, *, process: int) -> None:
+        """Start the keeper for the run with this process ID."""
+        started = _run_lock.started(process)
+        # Both files stay open, because the folder is deleted before the last record is sent.
+        with self._folder.events.open("rb") as events, self._folder.keeper(self._host).open("wb") as alive:
+            fcntl.flock(alive, fcntl.LOCK_EX)
+            if os.fork():
+                return
+            try:
+                self._detach()
+                self._keep(events, runs=lambda: _run_lock.still_runs(process, since=started))
+            finally:
+                # Never return into the task.
+                os._exit(0)
+
+    def _detach(self) -> None:
+        """Outlive Ctrl-C, and hold no terminal or pipe of the run open."""
+        os.setsid()
+        signal.signal(signal.SIGTERM, self._terminate)
+        nothing = os.open(os.devnull, os.O_RDWR)
+        for descriptor in range(3):
+            os.dup2(nothing, descriptor)
+
+    def _terminate(self, *_signal: object) -> None:
+        self._terminated = True
+
+    def _keep(self, events: IO[bytes], *, runs: Callable[[], bool]) -> None:
+        while self._sleep(events, runs=runs):
+            asked = time.time()
+            answer = self._ask(_claim.script(self._claim, record=self._record(events, over=False)))
+            with contextlib.suppress(OSError):  # the run may have ended meanwhile
+                self._folder.answered(self._host, answer, asked=asked)
+        self._ask(_claim.script(self._claim, release=True, record=self._record(events, over=True)))
+
+    def _sleep(self, events: IO[bytes], *, runs: Callable[[], bool]) -> bool:
+        """Wait for the next renewal. Returns False as soon as the run is over."""
+        began = looked = time.monotonic()
+        while not self._terminated and os.fstat(events.fileno()).st_nlink and self._folder.events.exists():
+            if time.monotonic() - looked >= PROCESS_POLL_SECONDS:
+                looked = time.monotonic()
+                if not runs():
+                    break
+                if looked - began >= _claim.RENEWAL_SECONDS:
+                    return True
+            time.sleep(POLL_SECONDS)
+        return False
+
+    def _record(self, events: IO[bytes], *, over: bool) -> dict[str, object] | None:
+        events.seek(0)
+        found = [json.loads(line) for line in events if line.endswith(b"\n")]
+        return _history.record(self._claim, found, over=over, now=_run_lock.now())
+
+
+def is_alive(file: IO[bytes]) -> bool:
+    """Whether the keeper of this open file still runs."""
+    try:
+        fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
+    except BlockingIOError:
+        return True
+    return False

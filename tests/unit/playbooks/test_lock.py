@@ -1,0 +1,76 @@
+"""The lock of the cluster and the history, with played hosts. The scenario team has real ones."""
+
+from __future__ import annotations
+
+import contextlib
+import re
+import threading
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim
+from tests import claims
+from tests.bench.played.cluster import Cluster
+
+HOLDER = {"user": "anna", "machine": "laptop", "playbook": "upgrade", "since": "noon"}
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    found = Cluster(tmp_path_factory.mktemp("played"))
+    found.add_workers(2)
+    found.playbook("site").ok()
+    return found
+
+
+def claims_of(cluster):
+    return sorted(path.name for path in cluster.folder.glob(f"hosts/*{_claim.DIRECTORY}/*"))
+
+
+@contextlib.contextmanager
+def other_run(cluster, host, *workers):
+    claim, root, stop = _claim.Claim("other", HOLDER, workers), cluster.host(host).root, threading.Event()
+
+    def renew():
+        while not stop.wait(0.5):
+            claims.run(_claim.script(claim), root=root)
+
+    assert claims.run(_claim.script(claim), root=root) == b"claim granted\n"
+    (thread := threading.Thread(target=renew)).start()
+    try:
+        yield
+    finally:
+        stop.set()
+        thread.join()
+        claims.run(_claim.script(claim, release=True), root=root)
+
+
+def test_run_that_meets_another_observes_nothing(cluster):
+    with other_run(cluster, "m1"):
+        run = cluster.playbook("site")
+    assert (run.code, run.calls) == (2, [])
+    assert "Another run is at work on this cluster: upgrade of anna on laptop, since noon" in run.output
+
+
+def test_runs_on_different_workers_go_side_by_side(cluster):
+    with other_run(cluster, "m1", "w0001"):
+        cluster.playbook("site", "--limit=w0002").ok()
+        assert claims_of(cluster) == ["other"]
+        assert "Another run is at work" in cluster.playbook("site", "--limit=w0001").output
+
+
+def test_minority_restarts_nothing_unless_it_is_told_to_and_history_lists_it(cluster):
+    cluster.variables["masters_api_server_flags"] = {"event-ttl": "2h"}
+    for name in ("m2", "m3"):
+        cluster.change(name, fails=["sh"])
+    run = cluster.playbook("site")
+    assert "holds the lock of the cluster on only 1 of 3" in run.output
+    assert "components" not in {module for _name, module, _arguments in run.calls}
+    # The played hosts have gone before its keeper could release it.
+    for name in claims_of(cluster):
+        (claims.directory(cluster.host("m1").root) / name).unlink(missing_ok=True)
+    cluster.playbook("site", "--extra-vars=cluster_lock_majority=false").ok()
+    assert claims_of(cluster) == []
+    report = cluster.playbook("history").ok().output
+    assert len(re.findall(r"Z site, by ", report)) == report.count("  finished at ") == 2
+    assert "restarted kube-apiserver on m1, m2, m3 (changed: /etc/systemd/system/kube-apiserver.service)" in report

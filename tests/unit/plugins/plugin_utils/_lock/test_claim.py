@@ -1,0 +1,92 @@
+"""The script of a claim, run by a real shell."""
+
+from __future__ import annotations
+
+import concurrent.futures
+import json
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim
+from tests import claims
+
+ANNA = {"user": "anna", "machine": "laptop", "playbook": "site", "since": "2026-03-02T09:15:00Z"}
+
+
+@pytest.fixture
+def ask(tmp_path):
+    def run(name, *workers, holder=ANNA, **options):
+        return _claim.answer(claims.run(_claim.script(_claim.Claim(name, holder, workers), **options), root=tmp_path).decode(), "")
+
+    return run
+
+
+def age(root, name, seconds):
+    path = claims.directory(root) / name
+    renewed, _, rest = path.read_text().partition("\n")
+    path.write_text(f"{int(renewed) - seconds}\n{rest}")
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "granted"),
+    [
+        ((), (), False),
+        ((), ("w1",), False),
+        (("w1",), (), False),
+        (("w1", "w2"), ("w3", "w2"), False),
+        (("w1", "w2"), ("w3", "w10"), True),
+        (("*",), ("w1",), True),
+    ],
+)
+def test_claims_exclude_each_other_unless_they_have_other_workers(ask, first, second, granted):
+    assert ask("a", *first) == _claim.Answer()
+    assert ask("b", *second).holder == ("" if granted else "site of anna on laptop, since 2026-03-02T09:15:00Z")
+
+
+def test_one_of_many_gets_it(ask):
+    with concurrent.futures.ThreadPoolExecutor(16) as pool:
+        assert [answer.cause for answer in pool.map(ask, map(str, range(16)))].count("") == 1
+
+
+def test_claim_ends_unless_it_is_renewed(ask, tmp_path):
+    ask("a")
+    age(tmp_path, "a", _claim.LIFE_SECONDS - 20)
+    before = ask("b")
+    assert ask("a") == _claim.Answer()
+    assert (after := ask("b")).holder == before.holder != ""
+    assert after.renewed != before.renewed
+    age(tmp_path, "a", _claim.LIFE_SECONDS)
+    assert ask("b") == _claim.Answer()
+    assert ask("a").holder
+
+
+def test_release_leaves_only_other_claims(ask, tmp_path):
+    ask("a", "w1")
+    ask("b", "w2")
+    ask("a", "w1", release=True)
+    assert ask("c", "w2").holder
+    ask("b", "w2", release=True, record={"run": "b"})
+    assert [path.name for path in tmp_path.rglob("*")] == ["run"]
+
+
+def test_text_of_users_stays_text(ask, tmp_path):
+    text = f"it's $(touch {tmp_path}/run/a) `id` \\n %s"
+    claims.history(tmp_path).with_name("components").mkdir(parents=True)
+    ask("a", holder={**ANNA, "user": text}, record={"limit": f"{text}\n"})
+    assert text in ask("b").holder
+    assert json.loads((claims.history(tmp_path) / "a.json").read_text()) == {"limit": f"{text}\n"}
+    assert not (tmp_path / "run/a").exists()
+
+
+@pytest.mark.parametrize(
+    ("output", "cause"),
+    [
+        ("Welcome\r\nclaim granted\r\n", ""),
+        ("", "sh: Permission denied"),
+        ("claim", "sh: Permission denied"),
+        ("claim held", "it is held for unknown of unknown on unknown, since unknown"),
+        ('claim held 5 {"user": ["\\u001b"]}', "it is held for unknown of ['\\x1b'] on unknown, since unknown"),
+    ],
+)
+def test_only_a_clear_answer_grants(output, cause):
+    assert _claim.answer(output, "sh: Permission denied\n").cause == cause
