@@ -16,6 +16,7 @@ import pytest
 from tests.cluster.availability import assert_available
 from tests.cluster.hosts import run_command, start_times
 from tests.cluster.playbook import Run, assert_ok, assert_unchanged, environment, kill_process_tree, playbook_command
+from tests.cluster.power import PowerSupply
 from tests.cluster.wait import wait_until
 
 MASTERS = ["m1", "m2", "m3"]
@@ -143,6 +144,7 @@ def test_run_that_is_cut_off_from_the_majority_restarts_nothing(anna, bert, host
 
 
 def test_claim_returns_after_a_reboot(anna, hosts):
-    assert_ok(anna.run("reboot", reboot_all=True, upgrade_drain=False, **FLAGS))
+    with PowerSupply(MASTERS):
+        assert_ok(anna.run("reboot", reboot_all=True, upgrade_drain=False, **FLAGS))
     assert claimed(hosts) == []
     assert "changed reboot on " in assert_ok(anna.run("history", cluster_history_length=1)).output
