@@ -28,7 +28,7 @@ breaking_changes:
     those of the collection. Hosts that come from no inventory file need an absolute ``pki_directory``.
   - rotate_ca - ``rotate_accept_clients`` is called ``rotate_ignore_outdated_clients``.
   - container_runtime - the runtime also looks for plugins in ``/opt/cni/bin``. The next ``site`` restarts it on one node after the other. Pods keep running.
-  - all playbooks - a run restarts etcd or an API server only if it reaches a majority of the masters and members, also with ``--limit``. See ``cluster_lock_majority``.
+  - all playbooks - a run restarts etcd or an API server only if it reaches a majority of the masters and members, also with ``--limit``.
   - roles - only ``cluster`` runs alone. The others fail and name the playbook to run.
   - all playbooks - a file or directory that is renamed as a backup is called ``PATH.backup-TIME`` instead of ``PATH.aside-TIME``.
 deprecated_features:

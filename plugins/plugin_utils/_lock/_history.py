@@ -65,7 +65,7 @@ def _restarts(events: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]:
 def merged(records: Iterable[Any], *, most: int) -> list[dict[str, Any]]:
     """The newest runs, the oldest first. Of the copies of a record the last one counts. Invalid ones are left out."""
     known = ({name: one.get(name) for name in _FIELDS} for one in records if isinstance(one, Mapping))
-    valid = [one for one in known if not any(fields(_FIELDS)("record", one))]
+    valid: list[dict[str, Any]] = [one for one in known if not any(fields(_FIELDS)("record", one))]
     latest = {one["run"]: one for one in sorted(valid, key=lambda one: (one["state"] != RUNNING, one["until"]))}
     return [latest[run] for run in sorted(latest)[-most:]]
 
