@@ -21,6 +21,7 @@ PACKAGES = (
 TEST_PACKAGES = (
     "prometheus",  # alerts and metrics
     "docker-registry", "skopeo",  # images from a registry
+    "rclone",  # cluster_remote
 )  # fmt: skip
 
 # Needed to install Debian for another architecture.

@@ -1,6 +1,6 @@
 ---
 # Saves a verified snapshot of etcd on a member and on the control node.
-# Also saves the CAs and keys on the control node, in an encrypted archive.
+# Also saves the CAs and keys on the control node, in an encrypted archive. With cluster_remote, both also go there.
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
   vars: {__cluster_needs: etcd}
@@ -19,6 +19,32 @@
         name: quorate.kubernetes.pki
         tasks_from: archive
       # They are files of the control node.
+      run_once: true
+
+- name: Send the CAs and keys to the remote, before the snapshot that needs them
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.with_remote') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Compare the folder with the remote
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.pki
+        tasks_from: remote
+      # They are files of the control node.
+      run_once: true
+
+- name: Send the snapshot to the remote
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') if lookup('quorate.kubernetes.plan', 'cluster.with_remote') else [] }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Send the snapshot
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.etcd
+        tasks_from: send_snapshot
+      # It is a file of the control node.
       run_once: true
 
 - name: Release the lock of the cluster

@@ -167,6 +167,21 @@
         name: quorate.kubernetes.heal
         tasks_from: record
 
+- name: Send the record to the remote, but heal also if that is down
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'replacement.spares') if lookup('quorate.kubernetes.plan', 'cluster.with_remote') else [] }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Compare the folder with the remote
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.pki
+        tasks_from: remote
+      vars:
+        __pki_remote_required: none
+      # They are files of the control node.
+      run_once: true
+
 - name: Replace the dead members, one at a time
   hosts: "{{ lookup('quorate.kubernetes.plan', 'replacement.spares') }}"
   strategy: ansible.builtin.linear
@@ -242,3 +257,6 @@
 
 - name: Release the lock of the cluster
   import_playbook: stages/unlock.yml
+  vars:
+    # Otherwise this run has no lock.
+    __unlock_sends: "{{ (lookup('quorate.kubernetes.plan', 'replacement.spares') + lookup('quorate.kubernetes.plan', 'healing.ask_again')) | length > 0 }}"

@@ -8,6 +8,7 @@ release_summary: |
   In a cloud, workers of pools join by themselves, a cloud controller manager looks after the nodes, and etcd gets new machines.
   Settings follow the size of the cluster, Events can have an etcd of their own, and a few broken workers do not stop a run.
   A lock on the cluster keeps the runs of several control nodes apart, and ``history`` says who has changed what.
+  A bucket or a folder can keep the keys and the backups.
 
   It works with ansible-core 2.18 to 2.22, and needs no ``ansible.cfg``.
 

@@ -24,5 +24,20 @@
         name: quorate.kubernetes.cluster
         tasks_from: lock
 
+- name: Check that no other run has changed the remote before this one got the lock
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.with_remote') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Compare the folder with the remote
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.pki
+        tasks_from: remote
+      vars:
+        __pki_remote_state: current
+      # They are files of the control node.
+      run_once: true
+
 - name: Observe every host
   import_playbook: observe_hosts.yml

@@ -22,6 +22,21 @@
       vars:
         __cluster_part: unchanged
 
+- name: Send new CAs and keys to the remote, before a host uses them
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.with_remote') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Compare the folder with the remote
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.pki
+        tasks_from: remote
+      vars:
+        __pki_remote_required: pki
+      # They are files of the control node.
+      run_once: true
+
 - name: Fetch what the hosts lack
   hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.to_compare') }}"
   strategy: ansible.builtin.linear

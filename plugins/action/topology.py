@@ -29,6 +29,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
     _inventory_records,
     _inventory_sources,
     _pool_settings,
+    _remote_state,
     _run_lock,
     _scale_record,
     _setting_checks,
@@ -94,7 +95,9 @@ class ActionModule(ActionBase):
             return {**result, "failed": True, "msg": SECOND_PLAYBOOK}
         read, folder, found = self._read(groups, variables=variables, task_vars=task_vars, again=bool(arguments["run"]))
         # Other problems would follow from these, and their remedies would be wrong.
-        if found := found or _group_checks.several_clusters(read.inventory):
+        found = found or _group_checks.several_clusters(read.inventory)
+        remote, remote_warnings, found = ({}, [], found) if found else _remote_state.fetch(read, folder=folder)
+        if found:
             return {**result, **refusal(found)}
         settings = read.settings
         own_groups, found = _group_checks.without_foreign_leaving(groups, settings.values)
@@ -128,7 +131,7 @@ class ActionModule(ActionBase):
         if not found:
             found += _pool_settings.problems(inventory, templar=self._templar, task_vars=task_vars, folder=folder, check=check)
         _deprecated_variables.warn(settings.given.values())
-        if warnings := [*read.warnings, *_flag_checks.warnings(inventory)]:
+        if warnings := [*remote_warnings, *read.warnings, *_flag_checks.warnings(inventory)]:
             result["warnings"] = warnings[:SHOWN_PROBLEMS]
         if found:
             return {**result, **refusal(found)}
@@ -140,7 +143,7 @@ class ActionModule(ActionBase):
             _inventory_records.forget_expulsions(folder=folder)
             _inventory_records.record_addresses(inventory, folder=folder)
         # Cached facts of earlier runs have another ID and are ignored.
-        fact = {**topology(inventory).as_fact(), "directory": folder, "run": arguments["run"] or uuid.uuid4().hex}
+        fact = {**topology(inventory).as_fact(), "directory": folder, "remote": remote, "run": arguments["run"] or uuid.uuid4().hex}
         moved = {host: ["inventory_dir"] for host, own in variables.items() if own.get("inventory_dir") != folder}
         converted = {host: [*moved.get(host, ()), *read.converted.get(host, ())] for host in sorted({*moved, *read.converted})}
         return {**result, "changed": False, "topology": fact, "converted": converted}

@@ -18,6 +18,7 @@ description:
   - Reports likely misspellings of these variables, and the names that other installers have for them. Other variables are not evaluated.
   - Reports inventory files that Ansible has skipped or read only in part.
   - Reports all problems at once.
+  - With C(cluster_remote), it first updates the copy of the CAs and records beside the inventory from there. It does this in check mode too.
   - The module runs on the control node, once for all hosts. No host is contacted.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
@@ -272,6 +273,12 @@ topology:
       returned: success
       type: str
       sample: /home/ada/inventory
+    remote:
+      description:
+        - Empty without C(cluster_remote). Otherwise its C(path), its latest C(snapshot), the C(problem) if it was not reached, and the C(owner) that
+          this run would record there.
+      returned: success
+      type: dict
     run:
       description: ID of the run. Facts of hosts count only if they were collected with it.
       returned: success

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import contextlib
 import json
 import os
@@ -15,11 +16,14 @@ import pytest
 
 from tests.cluster.availability import assert_available
 from tests.cluster.hosts import run_command, start_times
+from tests.cluster.lab_command import run_lab_command
 from tests.cluster.playbook import Run, assert_ok, assert_unchanged, environment, kill_process_tree, playbook_command
 from tests.cluster.power import PowerSupply
+from tests.cluster.ssh import free_port, is_listening
 from tests.cluster.wait import wait_until
 
 MASTERS = ["m1", "m2", "m3"]
+SECRETS = "/api/v1/namespaces/default/secrets"
 CLAIMS = "/run/quorate-lock"
 FLAGS = {"masters_api_server_flags": {"event-ttl": "2h0m7s"}}
 # It fails for the addresses in the file cut.
@@ -148,3 +152,36 @@ def test_claim_returns_after_a_reboot(anna, hosts):
         assert_ok(anna.run("reboot", reboot_all=True, upgrade_drain=False, **FLAGS))
     assert claimed(hosts) == []
     assert "changed reboot on " in assert_ok(anna.run("history", cluster_history_length=1)).output
+
+
+@pytest.fixture
+def bucket(tmp_path):
+    """The variables for a bucket of a real S3 server."""
+    assert shutil.which("minio"), "This test needs the program minio, which conda-forge has as minio-server."
+    port, keys = free_port(), {"MINIO_ROOT_USER": "team", "MINIO_ROOT_PASSWORD": "key-of-the-bucket"}
+    (tmp_path / "s3/backups").mkdir(parents=True)
+    command = ["minio", "server", "--quiet", f"--address=127.0.0.1:{port}", tmp_path / "s3"]
+    with subprocess.Popen(command, env={**os.environ, **keys, "MINIO_BROWSER": "off", "MINIO_UPDATE": "off"}) as server:
+        try:
+            wait_until("the S3 server", lambda: is_listening(port), within=60)
+            access = dict(zip(("access_key_id", "secret_access_key"), keys.values(), strict=True))
+            settings = {"type": "s3", "provider": "Minio", "endpoint": f"http://127.0.0.1:{port}", **access}
+            yield {"cluster_remote": "backups/lab", "cluster_remote_settings": settings, "pki_archive_passphrase": "passphrase of the team"}
+        finally:
+            server.kill()
+
+
+def test_cluster_comes_back_from_the_bucket(anna, bert, api, bucket):
+    secret = {"metadata": {"name": "survivor"}, "stringData": {"word": "kept"}}
+    assert api.request(SECRETS, method="POST", body=secret).status == 201
+    (anna.folder / "inventory/group_vars/all/remote.json").write_text(json.dumps(bucket))
+    assert "key-of-the-bucket" not in assert_ok(anna.run("backup", "-vvv")).output
+    for path in (bert.folder / "inventory").iterdir():
+        if path.name not in ("hosts.yml", "group_vars"):
+            shutil.rmtree(path) if path.is_dir() else path.unlink()
+    (bert.folder / "inventory/group_vars/all/remote.json").write_text(json.dumps(bucket))
+    for name in MASTERS:
+        run_lab_command("replace", name)
+    assert_ok(bert.run("restore", restore_snapshot="latest", restore_confirmed="kubernetes"))
+    assert base64.b64decode(api.request(f"{SECRETS}/survivor").data["data"]["word"]) == b"kept"
+    assert "no snapshot" not in assert_ok(bert.run("status", status_wait=120)).output

@@ -15,6 +15,7 @@ from typing import Any, Optional
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model
 
 # A snapshot is a database, which consists of whole pages, and its SHA-256 digest, which etcdctl appends.
+NAME = re.compile(r"\d{8}T\d{6}Z\.db")
 DIGEST_BYTES = 32
 PAGE_BYTES = 512
 
@@ -73,7 +74,7 @@ def source(cluster: _model.Cluster, *, preferred: Optional[int]) -> _model.Membe
 
 def expired(names: Iterable[str], keep: int) -> list[str]:
     """Snapshots to delete, so that only the newest are kept. Files whose name is not a UTC time are ignored. 0 keeps all."""
-    snapshots = sorted(name for name in names if re.fullmatch(r"\d{8}T\d{6}Z\.db", name))
+    snapshots = sorted(name for name in names if NAME.fullmatch(name))
     return snapshots[:-keep] if keep else []
 
 

@@ -20,6 +20,7 @@ MOST_HOSTS = 6000
 """Hosts in the groups of the cluster. Kubernetes supports 5,000 nodes."""
 
 FOREIGN = "cluster_foreign_groups"
+SECRET = ("cluster_remote_settings",)
 # They differ from a group of ours by one letter, but are no misspellings.
 WORDS = ("casters", "etc", "matters", "rasters")
 
@@ -196,7 +197,7 @@ def _differences(inventory: Inventory) -> Iterator[Problem]:
         default = json.dumps(inventory.defaults[name], sort_keys=True, default=str)
         order = Counter({value: len(hosts) for value, hosts in found.items()}).most_common()
         shown = [
-            f"{show(json.loads(value))}{' (the default)' if value == default else ''} on {show_hosts(found[value])}"
+            f"{'(secret)' if name in SECRET else show(json.loads(value))}{' (the default)' if value == default else ''} on {show_hosts(found[value])}"
             for value, _count in order
         ]
         yield Problem(

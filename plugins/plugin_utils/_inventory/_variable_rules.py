@@ -121,6 +121,7 @@ _PASSPHRASE = Rule("a text of at least 16 characters", lambda value: value == ""
 RULES: Mapping[str, Rule] = {
     "addons_coredns_replicas": _numbers("a number of pods", 1),
     "cluster_history_length": _numbers("a number of runs", 1),
+    "cluster_remote_keep": _KEPT,
     "cluster_size": _numbers("a number of nodes", 0),
     "addons_metrics_server_replicas": _numbers("a number of pods", 1),
     "addons_ready_timeout": _WAIT,

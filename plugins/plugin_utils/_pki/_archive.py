@@ -39,27 +39,27 @@ def _files(directory: str) -> Iterator[tuple[str, bytes]]:
                     yield os.path.relpath(path, directory), file.read()
 
 
-def packed(files: Mapping[str, bytes]) -> bytes:
+def packed(files: Mapping[str, bytes], *, below: str = "pki/") -> bytes:
     """The files as a compressed tar archive. The same files always result in the same bytes."""
     buffer = io.BytesIO()
     with tarfile.open(fileobj=buffer, mode="w") as archive:
         for name, content in sorted(files.items()):
-            entry = tarfile.TarInfo(f"pki/{name}")
+            entry = tarfile.TarInfo(below + name)
             entry.size, entry.mode = len(content), 0o600
             archive.addfile(entry, io.BytesIO(content))
     return gzip.compress(buffer.getvalue(), mtime=0)
 
 
-def unpacked(content: bytes) -> dict[str, bytes]:
+def unpacked(content: bytes, *, below: str = "pki/") -> dict[str, bytes]:
     """The files of an archive, by relative path."""
     files: dict[str, bytes] = {}
     try:
         with tarfile.open(fileobj=io.BytesIO(content), mode="r:gz") as archive:
             for entry in archive.getmembers():
-                file = archive.extractfile(entry) if entry.isfile() and entry.name.startswith("pki/") else None
+                file = archive.extractfile(entry) if entry.isfile() and entry.name.startswith(below) else None
                 if file is None:
                     raise ArchiveError(f"It holds {entry.name}, which is not a file below pki.")
-                files[entry.name.partition("/")[2]] = file.read()
+                files[entry.name.removeprefix(below)] = file.read()
     except (tarfile.TarError, OSError, EOFError) as error:
         raise ArchiveError(f"It cannot be unpacked: {error}.") from None
     return files

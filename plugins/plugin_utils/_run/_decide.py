@@ -36,6 +36,7 @@ def cluster(topology: Topology, groups: Mapping[str, Sequence[str]], *, leaves_o
         lock=list(dict.fromkeys([*topology["masters"], *topology["etcd"]])),
         may_leave_out=len(only_workers) // LEFT_OUT_SHARE if leaves_out else 0,
         hosts=list(topology["in_use"]),
+        with_remote=list(topology["in_use"]) if topology.get("remote") else [],
         etcd=list(topology["etcd"]),
         masters=list(topology["masters"]),
         nodes=list(topology["nodes"]),

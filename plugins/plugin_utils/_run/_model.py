@@ -30,6 +30,7 @@ class Cluster:
     lock: Hosts = ()  # masters, then other members; all runs claim them in this order, so one of two that race gets all
     may_leave_out: int = 0  # so many of them may fail without stopping the run
     inventory: Hosts = ()  # also unused spares and replaced members
+    with_remote: Hosts = ()  # the same as hosts, if the cluster has a remote
     leaving: Hosts = ()
     leaving_etcd: Hosts = ()  # only their member of etcd leaves
     hooks: Sequence[str] = ()  # names of the hooks that the inventory has

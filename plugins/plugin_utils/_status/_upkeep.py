@@ -15,6 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority_apply
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import newest_snapshot as time_of_newest
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
     BACKUPS,
     BROKEN,
@@ -95,16 +96,30 @@ def _keys(facts: Facts) -> Iterator[Finding]:
 
 def _backups(facts: Facts) -> Iterator[Finding]:
     newest = newest_snapshot(facts)
-    if not newest:
+    if what := _remote_trouble(facts):
+        yield Finding(WARNING, BACKUPS, what, playbook(facts, "backup"))
+    elif not newest:
         yield Finding(WARNING, BACKUPS, "there is no snapshot of etcd", playbook(facts, "backup"))
     elif facts.now - newest > facts.settings.backup_days * DAY:
         what = f"the last snapshot of etcd is {count(int((facts.now - newest) // DAY), 'day')} old"
         yield Finding(WARNING, BACKUPS, what, playbook(facts, "backup"))
 
 
+def _remote_trouble(facts: Facts) -> str:
+    if not (remote := facts.topology.get("remote")):
+        return ""
+    if remote["problem"]:
+        return f"the remote cannot be read: {remote['problem'].rstrip('.')}"
+    if not remote["snapshot"]:
+        return f"there is no backup in {remote['path']}"
+    age = facts.now - time_of_newest([remote["snapshot"]])
+    return f"the last backup in {remote['path']} is {count(int(age // DAY), 'day')} old" if age > facts.settings.backup_days * DAY else ""
+
+
 def newest_snapshot(facts: Facts) -> float:
-    """Time of the newest snapshot on the control node and on the members; 0 if there is none."""
-    return max([facts.snapshot, *(host.snapshot for host in facts.hosts.values())])
+    """Time of the newest snapshot on the control node, on the members and on the remote; 0 if there is none."""
+    remote = time_of_newest([(facts.topology.get("remote") or {}).get("snapshot")])
+    return max([facts.snapshot, remote, *(host.snapshot for host in facts.hosts.values())])
 
 
 # --- versions, hosts, inventory ----------------------------------------------------------------------------------------

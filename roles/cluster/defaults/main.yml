@@ -28,6 +28,18 @@ cluster_events_store: auto
 # Whether a run restarts members of etcd and API servers only while it holds the lock on a majority of the masters and members.
 cluster_lock_majority: true
 
+# A folder that rclone reaches, such as BUCKET/production. It keeps the CAs, keys, records and backups of the cluster. See docs/howto/remote.md.
+cluster_remote: ""
+
+# Options of its backend, such as {type: s3, ...}. Without them, cluster_remote is an absolute path, or NAME:PATH of your own rclone.conf.
+cluster_remote_settings: {}
+
+# Number of snapshots to keep there. 0 keeps all.
+cluster_remote_keep: 30
+
+# Whether to use the remote although it names other masters. Set it for one run only.
+cluster_remote_take_over: false
+
 # How many runs the playbook history lists.
 cluster_history_length: 20
 

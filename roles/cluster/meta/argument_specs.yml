@@ -38,6 +38,28 @@ argument_specs:
           - With V(0) it is the largest number that the inventory has had, with the maximum of its pools.
         type: int
         default: 0
+      cluster_remote:
+        description:
+          - A folder that rclone reaches, such as C(BUCKET/production). It keeps the CAs, keys, records and backups of the cluster. See docs/howto/remote.md.
+        type: str
+        default: ''
+      cluster_remote_settings:
+        description:
+          - The options of the backend of rclone, with its C(type).
+          - Without them, O(cluster_remote) is an absolute path, or C(NAME:PATH) of your own C(rclone.conf).
+        type: dict
+        no_log: true
+        default: {}
+      cluster_remote_keep:
+        description:
+          - Number of snapshots to keep on the remote. V(0) keeps all.
+        type: int
+        default: 30
+      cluster_remote_take_over:
+        description:
+          - Whether to use the remote although it names other masters, or another cluster. Set it for one run only.
+        type: bool
+        default: false
       cluster_history_length:
         description:
           - How many runs the playbook C(history) lists.

@@ -8,3 +8,4 @@
     destination_keep: "{{ etcd_snapshot_destination_keep }}"
     # Used if the member of this host does not answer.
     endpoints: "{{ __etcd_other_endpoints }}"
+  register: __etcd_saved

@@ -1,5 +1,6 @@
 ---
 # Snapshot to restore, a file on the control node. Relative paths start at the folder of the inventory. Set it for one run only.
+# latest is the newest one in cluster_remote.
 restore_snapshot: ""
 
 # Confirms that everything written after the snapshot is lost. Set it to the name of the cluster, for one run only.

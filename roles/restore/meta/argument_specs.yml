@@ -20,6 +20,7 @@ argument_specs:
       restore_snapshot:
         description:
           - Snapshot to restore, a file on the control node. Relative paths start at the folder of the inventory.
+          - V(latest) is the newest one in C(cluster_remote).
         type: str
         default: ''
       restore_confirmed:

@@ -5,6 +5,17 @@
     fail_msg: "Nothing was changed, because no snapshot is named. {{ __restore_usage }}"
     quiet: true
 
+- name: Fetch the latest snapshot from the remote
+  quorate.kubernetes.remote_snapshot:
+    state: fetched
+    path: "{{ etcd_snapshot_destination | default(inventory_dir ~ '/snapshots', true) }}"
+    remote: "{{ cluster_topology.remote.path }}"
+    settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"
+  # A preview has to verify the snapshot too.
+  check_mode: false
+  when: restore_snapshot == 'latest' and cluster_topology.remote | length > 0
+  register: __restore_fetched
+
 - name: Check the snapshot
   ansible.builtin.assert:
     that: __restore_facts.problem | length == 0

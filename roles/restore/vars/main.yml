@@ -1,5 +1,6 @@
 ---
-__restore_file: "{{ restore_snapshot if restore_snapshot is match('[/~]') else inventory_dir ~ '/' ~ restore_snapshot }}"
+__restore_file: "{{ __restore_fetched.path | default(__restore_named) }}"
+__restore_named: "{{ restore_snapshot if restore_snapshot is match('[/~]') else inventory_dir ~ '/' ~ restore_snapshot }}"
 __restore_facts: "{{ lookup('quorate.kubernetes.snapshot_facts', __restore_file) }}"
 
 # Hosts that have to be stopped, because they would keep using the old data.
@@ -7,7 +8,7 @@ __restore_needed: "{{ (cluster_topology.masters + cluster_topology.etcd) | uniqu
 __restore_unreachable: "{{ __restore_needed | reject('in', ansible_play_hosts) | list }}"
 
 __restore_usage: >-
-  Name a snapshot on the control node with -e restore_snapshot=PATH. The playbooks save snapshots in
+  Name a snapshot on the control node with -e restore_snapshot=PATH, or that of cluster_remote with -e restore_snapshot=latest. The playbooks save snapshots in
   {{ etcd_snapshot_destination | default(inventory_dir ~ '/snapshots') }}.
 
 __restore_question: |-

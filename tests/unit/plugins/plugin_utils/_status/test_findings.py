@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+import time
 from typing import Any
 from unittest import mock
 
@@ -395,3 +396,13 @@ def test_etcd_for_events(others, m3, servers, expected):
     }
     found = _findings.findings(dataclasses.replace(found, topology={**found.topology, "hosts": hosts}))
     assert [f"{one.state[0]} {one.category}: {one.what}".partition(". ")[0] for one in found] == expected
+
+
+@pytest.mark.parametrize(
+    ("days", "expected"), [(None, ["there is no backup in b/c"]), (9, ["the last backup in b/c is 9 days old"]), (1, [])]
+)
+def test_backup_on_the_remote_counts_also_beside_a_newer_local_one(days, expected):
+    name = time.strftime("%Y%m%dT%H%M%SZ.db", time.gmtime(NOW - days * DAY)) if days else ""
+    found = facts()
+    found = dataclasses.replace(found, topology={**found.topology, "remote": {"path": "b/c", "snapshot": name, "problem": ""}})
+    assert [one.what for one in _findings.findings(found)] == expected

@@ -1,0 +1,62 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action plugin of the module remote_state. No host is contacted."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any, ClassVar
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state, _state_plan
+
+
+class ActionModule(_decision.DecisionAction):
+    """Check the state, or send it."""
+
+    ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
+        "passphrase": {"type": "str", "required": True, "no_log": True},
+        "pki_directory": {"type": "path", "required": True},
+        "required": {"type": "str", "choices": ["all", "none", "pki"], "default": "all"},
+        "settings": {"type": "dict", "default": {}, "no_log": True},
+        "state": {"type": "str", "choices": ["current", "sent"], "default": "sent"},
+    }
+
+    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        topology = task_vars["cluster_topology"]
+        known = plain(topology["remote"])
+        remote = _client.Remote(known["path"], arguments["settings"])
+        if not arguments["passphrase"]:
+            raise _decision.Refused(_state.NO_PASSPHRASE)
+        pki = Path(os.path.abspath(arguments["pki_directory"]))
+        state = _state.State(Path(topology["directory"]), pki, remote, arguments["passphrase"], known["owner"])
+        try:
+            if arguments["state"] == "sent":
+                return self._send(state, required=arguments["required"], problem=known["problem"])
+            if not known["problem"]:
+                state.check_current()
+        except (_client.RemoteError, _local.LocalError, OSError) as error:
+            raise _decision.Refused(str(error)) from error
+        return {"plan": []}
+
+    def _send(self, state: _state.State, *, required: str, problem: str) -> dict[str, Any]:
+        parts = state.changed()
+        plan = [f"send the CAs, keys and records to {state.remote.path}"] if parts else []
+        try:
+            # The passphrase was not tried then. With a wrong one, nobody else could open the new archive.
+            if parts and problem:
+                raise _client.RemoteError(problem)
+            if parts and not self._task.check_mode:
+                state.send()
+        except _client.RemoteError as error:
+            message = f"{error} {state.folder} has changes that the remote lacks. Keep this folder, and run the playbook from there again."
+            if required == "all" or (required == "pki" and _state_plan.PKI in parts):
+                raise _decision.Refused(message) from error
+            return {"plan": [], "warnings": [message]}
+        return {"changed": bool(plan), "plan": plan, "diff": _diff.of_plan(plan)}

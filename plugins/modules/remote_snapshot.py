@@ -1,0 +1,69 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: remote_snapshot
+short_description: Send a snapshot of etcd to a remote, or fetch the latest one
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - A snapshot is read back before it gets its name on the remote. Only then are older ones deleted. No host is contacted.
+extends_documentation_fragment:
+  - quorate.kubernetes._attributes
+  - quorate.kubernetes._attributes.action
+  - quorate.kubernetes._internal
+requirements:
+  - rclone on the control node
+options:
+  keep:
+    description:
+      - Number of snapshots to keep on the remote. V(0) keeps all.
+    type: int
+    default: 0
+  path:
+    description:
+      - On the control node, the snapshot to send, or the folder for the fetched one.
+    type: path
+    required: true
+  remote:
+    description:
+      - The folder on the remote, as in C(cluster_remote).
+    type: str
+    required: true
+  settings:
+    description:
+      - The options of a backend of rclone, as in C(cluster_remote_settings).
+    type: dict
+    default: {}
+  state:
+    description:
+      - Whether to send or to fetch.
+    type: str
+    choices: [fetched, sent]
+    default: sent
+"""
+
+EXAMPLES = r"""
+- name: Send a snapshot to a mounted folder
+  quorate.kubernetes.remote_snapshot:
+    path: /srv/inventory/snapshots/20261121T120000Z.db
+    remote: /mnt/backups/production
+    keep: 30
+  run_once: true
+"""
+
+RETURN = r"""
+path:
+  description: The snapshot on the control node.
+  returned: success
+  type: str
+plan:
+  description: The steps that were done, or would be in check mode, in words.
+  returned: success
+  type: list
+  elements: str
+"""

@@ -1,0 +1,66 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: remote_state
+short_description: Keep the CAs, keys and records of a cluster on its remote
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - Sends them as a new encrypted archive, if this control node has changed them. M(quorate.kubernetes.topology) fetches them.
+  - The remote is that of the fact C(cluster_topology). No host is contacted.
+extends_documentation_fragment:
+  - quorate.kubernetes._attributes
+  - quorate.kubernetes._attributes.action
+  - quorate.kubernetes._internal
+requirements:
+  - rclone on the control node
+options:
+  passphrase:
+    description:
+      - Passphrase of the archive.
+    type: str
+    required: true
+  pki_directory:
+    description:
+      - Directory of the CAs and keys.
+    type: path
+    required: true
+  required:
+    description:
+      - Which changes fail the task if they cannot be sent. The others give a warning.
+    type: str
+    choices: [all, none, pki]
+    default: all
+  settings:
+    description:
+      - The options of a backend of rclone, as in C(cluster_remote_settings).
+    type: dict
+    default: {}
+  state:
+    description:
+      - V(current) sends nothing. It fails if another run has sent its state since this one has fetched it.
+    type: str
+    choices: [current, sent]
+    default: sent
+"""
+
+EXAMPLES = r"""
+- name: Send what this run has changed
+  quorate.kubernetes.remote_state:
+    pki_directory: "{{ pki_directory }}"
+    passphrase: "{{ pki_archive_passphrase }}"
+  run_once: true
+"""
+
+RETURN = r"""
+plan:
+  description: The steps that were done, or would be in check mode, in words.
+  returned: success
+  type: list
+  elements: str
+"""

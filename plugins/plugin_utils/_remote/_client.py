@@ -1,0 +1,116 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: reads and writes the files of a remote with rclone, on the control node."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import hashlib
+import os
+import re
+import subprocess
+import tempfile
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._unit_arguments import scalar
+
+LIMITS = ("--contimeout=10s", "--timeout=60s", "--retries=2", "--low-level-retries=2")
+"""By default rclone tries a remote that is down for many minutes."""
+
+SECRET = re.compile("key|pass|secret|token|credentials|url")
+UMASK = 0o007
+"""A team may share a mounted folder through its group."""
+
+NO_FOLDER = 3
+PART = ".part"
+
+
+class RemoteError(Exception):
+    """The remote cannot be used. The message says why."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Remote:
+    """A folder that rclone reaches.
+
+    Attributes:
+        path: the folder. Without settings it is as rclone takes it, such as C(name:bucket/folder) or an absolute path.
+        settings: the options of a backend of rclone, with its C(type).
+    """
+
+    path: str
+    settings: Mapping[str, Any] = dataclasses.field(default_factory=dict, repr=False)
+
+    def names(self) -> list[str]:
+        """The paths of all files, sorted."""
+        if not (self.settings or ":" in self.path or os.path.isabs(self.path)):
+            raise RemoteError(f"Without cluster_remote_settings, {self.path} has to be an absolute path, or NAME:PATH of your rclone.conf.")
+        return sorted(
+            self._run("lsf", "--recursive", "--max-depth=2", "--files-only", self._at("")).decode("utf-8", "replace").splitlines()
+        )
+
+    def read(self, name: str) -> bytes:
+        return self._run("cat", self._at(name))
+
+    def download(self, name: str, path: Path) -> None:
+        self._run("copyto", "--ignore-times", self._at(name), str(path))
+
+    def upload(self, path: Path, name: str) -> None:
+        """Store a file. It gets its name after it was read back, so a file with a final name is whole."""
+        part = self._at(name + PART)
+        try:
+            self._run("copyto", "--ignore-times", str(path), part)
+            if self._run("hashsum", "sha256", "--download", part).split()[:1] != [_sha256(path).encode()]:
+                raise RemoteError(f"{self.path} has returned other bytes for {name} than it was sent.")
+            self._run("moveto", part, self._at(name))
+        except RemoteError:
+            with contextlib.suppress(RemoteError):
+                self._run("deletefile", part)
+            raise
+
+    def write(self, name: str, content: bytes) -> None:
+        with tempfile.NamedTemporaryFile() as file:
+            file.write(content)
+            file.flush()
+            self.upload(Path(file.name), name)
+
+    def delete(self, name: str) -> None:
+        self._run("deletefile", self._at(name))
+
+    def _at(self, name: str) -> str:
+        return os.path.join(f"quorate:{self.path}" if self.settings else self.path, name)
+
+    def _run(self, verb: str, *words: str) -> bytes:
+        # In the environment, because every user of the machine can read arguments.
+        settings = {f"RCLONE_CONFIG_QUORATE_{name.upper().replace('-', '_')}": scalar(value) for name, value in self.settings.items()}
+        command = ["rclone", verb, "--quiet", "--ask-password=false", *LIMITS, *words]
+        try:
+            done = subprocess.run(
+                command, env={**os.environ, **settings}, stdin=subprocess.DEVNULL, capture_output=True, check=False, umask=UMASK
+            )
+        except FileNotFoundError:
+            raise RemoteError(
+                "cluster_remote needs the program rclone on the control node. Install it, as with 'apt install rclone'."
+            ) from None
+        if done.returncode == NO_FOLDER and verb == "lsf":
+            raise RemoteError(f"The bucket or folder {self.path} does not exist. Create or mount it, or correct cluster_remote.")
+        if done.returncode:
+            raise RemoteError(f"'rclone {verb}' has failed for {self.path}: {self._cause(done.stderr.decode('utf-8', 'replace'))}.")
+        return done.stdout
+
+    def _cause(self, errors: str) -> str:
+        for name, value in self.settings.items():
+            if SECRET.search(name) and scalar(value):
+                errors = errors.replace(scalar(value), "(secret)")
+        # The last entry of its log, which may have several lines.
+        return one_line(re.split(r"(?m)^\d{4}/\d\d/\d\d [\d:]{8} ", errors)[-1]).rstrip(".")
+
+
+def _sha256(path: Path) -> str:
+    with path.open("rb") as file:
+        return hashlib.file_digest(file, "sha256").hexdigest()

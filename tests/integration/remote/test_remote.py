@@ -1,0 +1,171 @@
+"""The remote, with the real rclone and a folder. The scenario team has an S3 server."""
+
+from __future__ import annotations
+
+import dataclasses
+import hashlib
+import json
+import os
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import RemoteError
+from tests.bench.played.cluster import ROOT, Cluster
+
+PASSPHRASE = "only a test of passphrases"
+OWNER = {"name": "kubernetes", "masters": ["192.0.2.1", "192.0.2.2"]}
+KEY, RECORD, PINS = "pki/etcd/ca.key", "etcd_replaced.txt", "artifacts.lock.txt"
+
+
+@pytest.fixture
+def store(tmp_path):
+    (folder := tmp_path / "store").mkdir()
+    return folder
+
+
+def control_node(store, name, files=(), **changes):
+    (folder := store.with_name(name)).mkdir()
+    state = dataclasses.replace(_state.State(folder, folder / "pki", _client.Remote(str(store)), PASSPHRASE, OWNER), **changes)
+    return edit(state, dict(files))
+
+
+def edit(state, files):
+    for name, text in files.items():
+        (state.folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (state.folder / name).write_text(text)
+    return state
+
+
+def fetch(state, *, take_over=False):
+    return state.fetch(_state.newest(state.remote.names()), take_over=take_over)
+
+
+def content(state):
+    return {name: data.decode() for name, data in _archive.files_of(str(state.folder)).items()}
+
+
+@pytest.fixture
+def anna(store):
+    state = control_node(
+        store, "anna", {KEY: "first key", "pki/etcd/next/key": "next", "pki/etcd/sign": "", RECORD: "new\n", PINS: "1  a\n"}
+    )
+    fetch(state)
+    state.send()
+    return state
+
+
+def test_empty_folder_gets_all_and_follows_changes(store, anna):
+    bert = control_node(store, "bert")
+    assert (fetch(bert), content(bert), bert.changed()) == ([], content(anna), [])
+    assert [(bert.folder / name).stat().st_mode & 0o777 for name in (KEY, "pki/etcd", "pki/etcd/sign")] == [0o600, 0o700, 0o700]
+    shutil.rmtree(anna.pki / "etcd/next")
+    edit(anna, {KEY: "second key"}).send()
+    edit(bert, {RECORD: "newer\n"})
+    with pytest.raises(RemoteError, match="Another run has changed"):
+        bert.send()
+    fetch(bert)
+    assert (content(bert), bert.changed()) == ({**content(anna), RECORD: "newer\n"}, [RECORD])
+    assert not (bert.pki / "etcd/next").exists()
+    assert [path.read_bytes()[:15] for path in store.rglob("*.*")] == [b"$ANSIBLE_VAULT;"] * 2
+
+
+def test_stale_checkout_undoes_no_record_and_keeps_its_pins(store, anna):
+    bert = control_node(store, "bert", {RECORD: "old\n", PINS: "2  b\n"})
+    (warning,) = fetch(bert)
+    assert content(bert) == {**content(anna), PINS: "1  a\n2  b\n"}
+    assert Path(warning.split()[-1].rstrip(".")).read_text() == "old\n"
+
+
+@pytest.mark.usefixtures("anna")
+@pytest.mark.parametrize(
+    ("files", "changes", "cause"),
+    [
+        ({KEY: "other key"}, {}, "differs from the CAs and keys"),
+        ({}, {"passphrase": "another long passphrase"}, "passphrase is wrong"),
+        ({}, {"owner": {**OWNER, "masters": ["192.0.2.9"]}}, "belongs to the cluster"),
+        ({}, {"owner": {**OWNER, "name": "staging"}}, "belongs to the cluster"),
+        ({}, {"remote": _client.Remote("/no/such/folder")}, "does not exist"),
+        ({}, {"remote": _client.Remote("bucket/folder")}, "has to be an absolute path"),
+    ],
+)
+def test_refusal_leaves_the_folder_as_it_is(store, files, changes, cause):
+    bert = control_node(store, "bert", files, **changes)
+    with pytest.raises(RemoteError, match=cause):
+        fetch(bert)
+    assert content(bert) == files
+
+
+def test_other_masters_can_take_over(store, anna):
+    bert = control_node(store, "bert", owner={**OWNER, "masters": ["192.0.2.9"]})
+    fetch(bert, take_over=True)
+    assert bert.changed() == [_state.OWNER]
+    bert.send()
+    with pytest.raises(RemoteError, match="belongs to the cluster"):
+        fetch(anna)
+
+
+def test_archive_without_the_passphrase_is_refused(store, anna):
+    (store / "state/000002-20260101T000000Z-00.vault").write_bytes(_archive.packed({KEY: b"forged"}, below=""))
+    with pytest.raises(RemoteError, match="not encrypted"):
+        fetch(anna)
+
+
+def test_remote_that_has_lost_an_archive_gets_it_again(store, anna):
+    (store / edit(anna, {KEY: "second key"}).send()).unlink()
+    fetch(anna)
+    assert (content(anna)[KEY], anna.changed()) == ("second key", ["pki"])
+
+
+def snapshot_task(store, *options, prefix=(), **arguments):
+    task = {"quorate.kubernetes.remote_snapshot": {"remote": str(store), **arguments}}
+    (play := store.with_name("play.yml")).write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": [task]}]))
+    environment = {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections")}
+    command = [*prefix, "ansible-playbook", play, *options]
+    return subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, env=environment, check=False)
+
+
+def test_snapshots_are_kept_and_the_latest_comes_back(store, tmp_path):
+    names = [f"2026010{day}T000000Z.db" for day in (1, 2, 3)]
+    (store / "snapshots").mkdir()
+    for name in (*names[:2], "notes.txt"):
+        (store / "snapshots" / name).write_text("older")
+    data = os.urandom(2**23)
+    (new := tmp_path / names[2]).write_bytes(data + hashlib.sha256(data).digest())
+    before = sorted(store.rglob("*"))
+    assert "changed=1" in snapshot_task(store, "--check", path=str(new), keep=2).stdout
+    # As if the disk were full.
+    full = snapshot_task(store, prefix=("prlimit", f"--fsize={2**22}"), path=str(new), keep=2)
+    assert "is only on the control node" in full.stdout
+    assert "is damaged" in snapshot_task(store, path=str(tmp_path / "back"), state="fetched").stdout
+    assert sorted(store.rglob("*")) == before
+    assert snapshot_task(store, path=str(new), keep=2).returncode == 0
+    assert sorted(os.listdir(store / "snapshots")) == [*names[1:], "notes.txt"]
+    assert snapshot_task(store, path=str(tmp_path / "back"), state="fetched").returncode == 0
+    assert {path.name: path.read_bytes() for path in (tmp_path / "back").iterdir()} == {new.name: new.read_bytes()}
+
+
+def test_runs_in_empty_folders(store, tmp_path):
+    cluster = Cluster(tmp_path / "played", masters=1)
+    cluster.add_workers(1)
+    cluster.variables.update(cluster_remote=str(store), pki_archive_passphrase=PASSPHRASE)
+
+    def in_empty_folder(*arguments):
+        shutil.rmtree(cluster.inventory)
+        cluster.inventory.mkdir()
+        return cluster.playbook(*arguments)
+
+    # The first run fails after it has made the CAs.
+    cluster.change("m1", fails=["components"])
+    assert in_empty_folder("site").code == 2
+    cluster.change("m1", fails=[])
+    run = in_empty_folder("site").ok()
+    assert "certificates" not in {module for _name, module, _arguments in run.calls}
+    store.rename(store.with_name("away"))
+    assert "the remote cannot be read" in cluster.playbook("status").output
+    run = in_empty_folder("site")
+    assert (run.code, run.calls, (cluster.inventory / "pki").exists()) == (2, [], False)
