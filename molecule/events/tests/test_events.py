@@ -15,6 +15,7 @@ from tests.cluster.hosts import run_command, start_times
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.monitor import HealthCheck
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
+from tests.cluster.power import PowerSupply
 from tests.cluster.wait import wait_until
 
 MASTERS = ["m1", "m2", "m3"]
@@ -127,7 +128,8 @@ def test_host_does_not_reboot_while_another_member_is_down(play, hosts, eventsct
     assert "m2 may not be stopped" in play("reboot", "--limit=m2", reboot_all=True).flat_output
     assert start_times(hosts["m2"]) == before
     run_command(hosts["m3"], "systemctl start etcd-events")
-    assert_ok(play("reboot", "--limit=m2", reboot_all=True))
+    with PowerSupply(["m2"]):
+        assert_ok(play("reboot", "--limit=m2", reboot_all=True))
     assert start_times(hosts["m2"])["etcd-events"] != before["etcd-events"]
     assert member_roles(eventsctl, "m2") == all_voters(MASTERS)
 
