@@ -63,6 +63,7 @@ ROLE_VARIABLES: Mapping[str, Any] = {
         "hosts": {},
         "hooks": {},
         "etcd": list(HOSTS),
+        "etcd_events_urls": {},
         "masters": list(HOSTS),
         "api": {"local": "https://127.0.0.1:7443"},
         "in_use": list(HOSTS),
@@ -116,6 +117,7 @@ def play(tmp_path: Path) -> Play:
     ) -> tuple[int, str, list[str]]:
         text = plays or (ROOT / f"playbooks/stages/{stage}.yml").read_text(encoding="utf-8")
         (tmp_path / "stage.yml").write_text(text if fatal else text.replace("  any_errors_fatal: true\n", ""), encoding="utf-8")
+        (tmp_path / "etcd_events.yml").write_bytes((ROOT / "playbooks/stages/etcd_events.yml").read_bytes())
         begin = {"hosts": "all", "gather_facts": False, "tasks": [observed]}
         (tmp_path / "run.yml").write_text(yaml.safe_dump([begin, {"import_playbook": "stage.yml"}]), encoding="utf-8")
         order = _decide.order(RESTART_ALL if steps is None else steps, nodes=HOSTS, starts_masters=False)
