@@ -38,6 +38,8 @@ action_groups:
     - node
     - nodes_info
     - pki_archive
+    - plan_file
+    - plan_note
     - pool_definitions
     - pool_nodes
     - preflight

@@ -4,11 +4,17 @@
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
   vars: {__cluster_installs: true, __cluster_leaves_out: true}
+- name: Check the plan files, if there are any
+  import_playbook: stages/check_plan_files.yml
+  vars: {__plan_playbook: upgrade}
 - name: Read the state of the cluster
   import_playbook: stages/cluster_state.yml
 - name: Check the hosts and versions
   import_playbook: stages/preflight.yml
   vars: {upgrade_minor: true}
+- name: Preview the changes, if there are plan files
+  import_playbook: stages/preview.yml
+  vars: {__plan_playbook: upgrade, __plan_drains: true}
 
 - name: Run the hook before_run
   import_playbook: stages/hook.yml
@@ -45,5 +51,8 @@
 - name: Run the hook after_run
   import_playbook: stages/hook.yml
   vars: {__cluster_hook: after_run}
+- name: Write the plan files, if there are any
+  import_playbook: stages/write_plan_files.yml
+  vars: {__plan_playbook: upgrade}
 - name: Name the workers that were left out
   import_playbook: stages/left_out.yml

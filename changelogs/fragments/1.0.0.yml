@@ -7,6 +7,7 @@ release_summary: |
   members of etcd, renew certificates, and rotate CAs and keys. Nodes run containerd, CRI-O or Docker, with flannel. Metrics and logs are optional.
   In a cloud, workers of pools join by themselves, a cloud controller manager looks after the nodes, and etcd gets new machines.
   Settings follow the size of the cluster, Events can have an etcd of their own, and a few broken workers do not stop a run.
+  For pipelines, a check writes its plan as JSON and Markdown and can fail on drift, and a run can be held to an approved plan.
 
   It works with ansible-core 2.18 to 2.22, and needs no ``ansible.cfg``.
 

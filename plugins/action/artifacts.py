@@ -15,7 +15,14 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError, Link, Pinned
 from ansible_collections.quorate.kubernetes.plugins.modules.artifacts import ARGUMENT_SPEC
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _groups, _host_action, _observation, _programs
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
+    _arguments,
+    _groups,
+    _host_action,
+    _observation,
+    _preview,
+    _programs,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver, Unresolved
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
 
@@ -61,6 +68,8 @@ class ActionModule(_host_action.HostAction):
         problems += _space_problems(settings["destination"], observation.get("space") or {}, files)
         if problems:
             raise ArtifactError("\n".join(problems))
+        if notes := _preview.notes(task_vars):
+            _note(notes, files, new_links)
         if settings["state"] == "fetched" and settings["delivery"] == "push" and not check:
             resolver.cache.pack({entry.digest: entry.source for entry in files})
         if settings["state"] == "present" and result["plan"]:
@@ -141,6 +150,18 @@ class ActionModule(_host_action.HostAction):
         if answer.get("failed"):
             raise ArtifactError(str(answer.get("msg") or answer))
         return answer
+
+
+def _note(notes: _preview.Notes, files: Sequence[Pinned], links: Sequence[Link]) -> None:
+    packages: dict[str, dict[str, str]] = {}
+    for entry in files:
+        packages.setdefault(f"{entry.artifact.package} {entry.artifact.version}", {})[entry.artifact.path] = entry.digest
+    for name, digests in packages.items():
+        unknown = [f"the digest of {path} is not known before the download" for path, digest in digests.items() if not digest]
+        notes.add(kind="program", name=name, action="install", content=digests, details=unknown)
+        notes.predict(digests)
+    if links:
+        notes.add(kind="program", name="links", action="set", content=_plain(links), details=[link.path for link in links])
 
 
 def _space_problems(destination: str, space: Mapping[str, Any], files: Sequence[Pinned]) -> list[str]:

@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
     _denials,
     _folder_owners,
     _observation,
+    _preview,
     _scale_record,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
@@ -32,6 +33,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _rotation_repair,
     _x509,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "pki_directory": {"type": "path", "required": True},
@@ -59,7 +61,7 @@ class ActionModule(ActionBase):
             result.update(self._work(arguments, task_vars))
         except (_authority.AuthorityError, _x509.X509Error, _local.LocalError, _record.RecordError) as error:
             result.update(failed=True, msg=str(error))
-        return result
+        return _preview.unreported(result, task_vars)
 
     def _work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
@@ -94,6 +96,10 @@ class ActionModule(ActionBase):
         repair = _rotation_repair.plan(_rotation.Rotation(store, settings), _rotation_repair.find(store, topology, members))
         for step in () if self._task.check_mode else repair.steps.values():
             step.do()
+        # What else changes in the folder is either no drift, or shows in the changes of hosts.
+        if notes := _preview.notes(task_vars):
+            for name in repair.steps:
+                notes.add(kind="authority", name=name, action="cross_sign", content=store.trusted(name), host=_plan_file.CLUSTER)
         warnings += filter(None, [*repair.warnings, repair.downtime])
         words = [*recorded, *(step.words for step in (*steps, *repair.steps.values()))]
         return {

@@ -21,6 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
     _denials,
     _host_action,
     _observation,
+    _preview,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _outdated_keys, _plan, _x509
 
@@ -54,7 +55,7 @@ class ActionModule(_host_action.HostAction):
         if "ansible_facts" in result:
             # The host lists all its certificates. Merging would keep the retired ones.
             result["ansible_facts"][_observation.FACT]["certificates"] = result["observation"]["certificates"]
-        return result
+        return _preview.unreported(result, task_vars)
 
     def _work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         certificates, trust = _model.parse(arguments["certificates"], arguments["trust"])
@@ -82,6 +83,9 @@ class ActionModule(_host_action.HostAction):
         words = [*map(str, steps), *retiring]
         report = {"changed": True, "plan": words, "diff": _diff.of_plan(words), **known}
         wanted = Wanted(certificates, trust, steps, retired)
+        if self._task.check_mode and (notes := _preview.notes(task_vars)):
+            _note(notes, wanted, store, retired=[path for path in retired if path in observation["certificates"]])
+            return report
         if self._task.check_mode:
             return {**report, "observation": _observation.merged(observation, {"files": _predicted(wanted, store)})}
         return {**report, **self._apply(wanted, store, task_vars)}
@@ -152,6 +156,19 @@ def _refuse_outdated_files(store: _authority.AuthorityStore, task_vars: Mapping[
     if renew_only:
         masters = _observation.of_hosts(topology.get("masters") or (), task_vars.get("hostvars") or {}, run=_observation.run_of(task_vars))
         _outdated_keys.refuse(store, masters)
+
+
+def _note(notes: _preview.Notes, wanted: Wanted, store: _authority.AuthorityStore, *, retired: Sequence[str]) -> None:
+    bundles = {bundle.path: _certificate_plan.bundle(store, bundle) for bundle in wanted.trust_with_steps()}
+    contents = {
+        **{one.path: [_sent(one), store.trusted(one.authority), step.rekey] for one, step in wanted.certificates_with_steps()},
+        **{one.path: [_sent(one), bundles[one.path]] for one in wanted.trust_with_steps()},
+    }
+    for step in wanted.steps:
+        notes.add(kind="certificate", name=step.path, action=step.verb, content=contents[step.path], details=step.reasons)
+    for path in retired:
+        notes.add(kind="certificate", name=path, action="retire", content=None)
+    notes.predict({path: hashlib.sha256(text.encode()).hexdigest() for path, text in bundles.items()})
 
 
 def _predicted(wanted: Wanted, store: _authority.AuthorityStore) -> dict[str, Any]:

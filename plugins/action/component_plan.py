@@ -5,19 +5,29 @@
 
 from __future__ import annotations
 
+import dataclasses
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
     _component_definitions,
     _decision,
     _groups,
     _observation,
+    _preview,
     _templates,
 )
+
+
+def _note(notes: _preview.Notes, plans: Mapping[_model.Component, list[_plan.ComponentStep]], actions: Mapping[str, str]) -> None:
+    for component, steps in plans.items():
+        if steps:
+            content = [dataclasses.asdict(component), [[step.verb, step.target] for step in steps]]
+            details = [str(step) for step in steps if step.verb != "inputs"]
+            notes.add(kind="component", name=component.name, action=actions[component.name], content=content, details=details)
 
 
 class ActionModule(_decision.DecisionAction):
@@ -41,15 +51,22 @@ class ActionModule(_decision.DecisionAction):
             _entries, components = _component_definitions.parse(arguments["components"], templates)
         except _component_definitions.DefinitionError as error:
             raise _decision.Refused(str(error)) from error
+        if notes := _preview.notes(task_vars):
+            observation = notes.predicted(observation)
         plans = _plan.plans(components, observation)
         actions = _plan.actions(components, plans)
         action = str(arguments["action"] or _plan.host_action(actions))
         group = f"{arguments['group']}_{action}" if arguments["group"] and action != _plan.UNCHANGED else ""
+        differing = _component_definitions.differing_files(arguments["files"], observation["files"], templates)
+        if notes:
+            _note(notes, dict(zip(components, plans)), actions)
+            for path, digest in differing.items():
+                notes.add(kind="file", name=path, action="write" if digest else "remove", content=digest)
         return {
             "action": action,
             "actions": actions,
             "also": {name: boolean(value) for name, value in arguments["also"].items()},
-            "differing_files": _component_definitions.differing_files(arguments["files"], observation["files"], templates),
+            "differing_files": list(differing),
             "plan": [str(step) for steps in plans for step in steps],
             **_groups.add_to_groups(self, task_vars, [group, *arguments["groups"]]),
         }

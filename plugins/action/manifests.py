@@ -13,8 +13,9 @@ import yaml
 from ansible.errors import AnsibleActionFail
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan, _object_record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _observation, _templates
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _observation, _preview, _templates
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file
 
 # The parser of libyaml is ten times as fast, if it is installed.
 _Base: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
@@ -61,6 +62,19 @@ def observed(task_vars: Mapping[str, Any]) -> list[Mapping[str, Any]]:
     return list(_observation.of_hosts(masters, task_vars.get("hostvars") or {}, run=_observation.run_of(task_vars)).values())
 
 
+def _note(notes: _preview.Notes, objects: list[dict[str, Any]], *, reported: Iterable[Mapping[str, Any]], action: str) -> None:
+    """Names come from the task. The master only says which objects differ, and may have added the default namespace."""
+    differing = {(one["kind"], one["name"], one["namespace"]) for one in reported if one["action"] != _manifests_plan.UNCHANGED}
+    named = [(_manifests_plan.identity(thing), thing) for thing in objects]
+    chosen = [
+        (name, thing)
+        for name, thing in named
+        if differing & {(name.kind, name.name, namespace) for namespace in (name.namespace, "", name.namespace or "default")}
+    ]
+    for name, thing in chosen or named:
+        notes.add(kind="object", name=str(name), action=action, content=thing, host=_plan_file.CLUSTER)
+
+
 class ActionModule(_api.ApiAction):
     """Send plain objects and a client certificate to the host."""
 
@@ -74,23 +88,31 @@ class ActionModule(_api.ApiAction):
             objects = _manifests_plan.checked(objects_of(arguments, [templates.text(name) for name in arguments.get("templates") or []]))
         except _manifests_plan.ManifestError as error:
             return {**result, "failed": True, "msg": str(error), "executions": 0}
+        result.update(self._apply(objects, task_vars))
+        if result.get("changed") and (notes := _preview.notes(task_vars)):
+            _note(notes, objects, reported=result.get("objects") or (), action="apply" if present else "delete")
+        return _preview.unreported(result, task_vars)
+
+    def _apply(self, objects: list[dict[str, Any]], task_vars: dict[str, Any]) -> dict[str, Any]:
+        arguments = self._task.args
+        present = arguments.get("state", "present") == "present"
         if not objects:
-            return {**result, **_manifests_plan.report([]), "waiting": [], "executions": 0}
+            return {**_manifests_plan.report([]), "waiting": [], "executions": 0}
         if is_applied(arguments, objects, observed(task_vars)):
             steps = [
                 _manifests_plan.ObjectStep(_manifests_plan.identity(thing), _manifests_plan.UNCHANGED)
                 for thing in _manifests_plan.in_order(objects)
             ]
-            return {**result, **_manifests_plan.report(steps), "waiting": [], "executions": 0}
+            return {**_manifests_plan.report(steps), "waiting": [], "executions": 0}
         try:
             identity = self.identity(task_vars)
         except _authority.AuthorityError as error:
             if not self._task.check_mode:
-                return {**result, "failed": True, "msg": str(error), "executions": 0}
+                return {"failed": True, "msg": str(error), "executions": 0}
             steps = _manifests_plan.plan_without_server(objects, present=present)
-            return {**result, **_manifests_plan.report(steps), "msg": f"There is no cluster yet: {error}", "waiting": [], "executions": 0}
+            return {**_manifests_plan.report(steps), "msg": f"There is no cluster yet: {error}", "waiting": [], "executions": 0}
         hidden = {"identity": identity, "documents": json.dumps(objects)}
         given = {key: value for key, value in self.public_arguments().items() if key not in ("objects", "templates", "text")}
         timeout = float(arguments.get("wait_timeout", 300))
         merge = _api.first_with_last_wait
-        return {**result, **self.poll({**given, **hidden}, task_vars=task_vars, timeout=timeout, merge=merge)}
+        return self.poll({**given, **hidden}, task_vars=task_vars, timeout=timeout, merge=merge)

@@ -5,11 +5,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan, _node_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _observation, _preview
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
@@ -57,8 +57,13 @@ class ActionModule(_api.ApiAction):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         task_vars = task_vars or {}
-        result: dict[str, Any] = super().run(tmp, task_vars)
         arguments = self.public_arguments()
+        result = self._run(arguments, super().run(tmp, task_vars), task_vars)
+        if result.get("changed") and (notes := _preview.notes(task_vars)):
+            _note(notes, arguments, reported=result.get("nodes") or (), hosts=task_vars["cluster_topology"]["hosts"])
+        return _preview.unreported(result, task_vars)
+
+    def _run(self, arguments: Mapping[str, Any], result: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         try:
             if is_satisfied(arguments, _observed(task_vars, arguments)):
                 return {**result, **_node_plan.report([]), "waiting": [], "executions": 0}
@@ -73,6 +78,22 @@ class ActionModule(_api.ApiAction):
         timeout = float(arguments.get("wait_timeout", 300))
         done = self.poll({**arguments, "identity": identity}, task_vars=task_vars, timeout=timeout, merge=together)
         return _results.with_former_names("node", {**result, **done})
+
+
+def _note(notes: _preview.Notes, arguments: Mapping[str, Any], *, reported: Iterable[str], hosts: Mapping[str, Any]) -> None:
+    """Names come from the task. The master only says which nodes differ."""
+    wants = {want.name: want for want in _node_plan.all_wanted(arguments)}
+    host_of = {host["name"]: name for name, host in hosts.items()}
+    for name in wants.keys() & set(reported) or wants:
+        want = wants[name]
+        if arguments.get("state") == "initialized":
+            notes.add(kind="node", name="cloud provider", action="initialize", content=None, host=host_of[name])
+            continue
+        lines = [
+            *(f"label {key}={value}" for key, value in sorted((want.labels or {}).items())),
+            *(f"taint {key}={value}:{effect}" for (key, effect), value in sorted((want.taints or {}).items())),
+        ]
+        notes.add(kind="node", name="labels and taints", action="set", content=[lines, want.annotations], details=lines, host=host_of[name])
 
 
 def _observed(task_vars: Mapping[str, Any], arguments: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:

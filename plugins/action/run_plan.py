@@ -32,7 +32,9 @@ class Run:
 
     def cluster(self, _former: _model.Plan) -> _model.Plan:
         """A new plan. What was decided for an earlier topology does not count any more."""
-        return _model.Plan(cluster=_decide.cluster(self._topology, self._task_vars["groups"], leaves_out=self._arguments["leaves_out"]))
+        cluster = _decide.cluster(self._topology, self._task_vars["groups"], leaves_out=self._arguments["leaves_out"])
+        previews = any(self._topology["pipeline"].values())
+        return _model.Plan(cluster=cluster, preview=_model.Preview(cluster) if previews else _model.Preview())
 
     def survey(self, plan: _model.Plan) -> _model.Plan:
         found = _observation.of_hosts(self._task_vars["ansible_play_hosts"], self._hostvars, run=self._topology["run"])
@@ -90,6 +92,14 @@ class Run:
         order = _decide.order(steps, nodes=plan.cluster.nodes, starts_masters=bool(plan.changes.start_control_plane))
         return dataclasses.replace(plan, order=order)
 
+    def preview_survey(self, plan: _model.Plan) -> _model.Plan:
+        """The survey of the run stays as it is, because a CA that the run creates may change a worker."""
+        return dataclasses.replace(plan, preview=dataclasses.replace(plan.preview, survey=self.unchanged(plan).survey))
+
+    def preview_changes(self, plan: _model.Plan) -> _model.Plan:
+        changes = self.changes(dataclasses.replace(plan, survey=plan.preview.survey)).changes
+        return dataclasses.replace(plan, preview=dataclasses.replace(plan.preview, changes=changes))
+
     def healing(self, plan: _model.Plan) -> _model.Plan:
         decided = self._arguments["healing"]
         healing = _decide.healing(
@@ -137,6 +147,8 @@ PARTS: Mapping[str, Callable[[Run, _model.Plan], _model.Plan]] = {
     "healing": Run.healing,
     "replacement": Run.replacement,
     "removal": Run.removal,
+    "preview_survey": Run.preview_survey,
+    "preview_changes": Run.preview_changes,
 }
 
 

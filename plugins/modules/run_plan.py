@@ -78,8 +78,9 @@ options:
     description:
       - The part to decide. V(cluster) begins a new plan. V(order) is printed too.
       - V(unchanged) compares the workers that are alike, and takes those without changes out of the plays that compare hosts.
+      - V(preview_survey) and V(preview_changes) are V(unchanged) and V(changes) for the stage C(preview).
     type: str
-    choices: [cluster, survey, unchanged, programs, changes, order, healing, replacement, removal]
+    choices: [cluster, survey, unchanged, programs, changes, order, healing, replacement, removal, preview_survey, preview_changes]
     required: true
 seealso:
   - module: quorate.kubernetes.run_check

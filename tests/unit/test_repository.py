@@ -112,6 +112,9 @@ def test_variables_start_with_the_name_of_their_role(role: Path) -> None:
 
 # Paths on the control node, besides pki_directory and its copies in other roles.
 CONTROL_NODE_PATHS = {
+    "cluster_plan_approved",
+    "cluster_plan_json",
+    "cluster_plan_markdown",
     "etcd_snapshot_destination",
     "monitoring_directory",
     "pki_admin_kubeconfig",

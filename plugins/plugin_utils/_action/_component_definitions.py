@@ -28,11 +28,13 @@ def parse(
         raise DefinitionError(f"The components of this task are not valid: {error}") from error
 
 
-def differing_files(entries: Iterable[Mapping[str, Any]], observed: Mapping[str, Any], templates: _templates.Templates) -> list[str]:
-    """The paths of files without a component whose content is not the observed one."""
+def differing_files(
+    entries: Iterable[Mapping[str, Any]], observed: Mapping[str, Any], templates: _templates.Templates
+) -> dict[str, str | None]:
+    """The wanted digest of each file without a component whose content is not the observed one. None if it has to be absent."""
     contents = {entry["path"]: _with_text(entry, "template", "content", templates).get("content") for entry in entries}
     wanted = {path: None if text is None else hashlib.sha256(text.encode()).hexdigest() for path, text in contents.items()}
-    return [path for path, digest in wanted.items() if digest != (observed.get(path) or {}).get("digest")]
+    return {path: digest for path, digest in wanted.items() if digest != (observed.get(path) or {}).get("digest")}
 
 
 def _rendered(entry: Mapping[str, Any], templates: _templates.Templates) -> dict[str, Any]:

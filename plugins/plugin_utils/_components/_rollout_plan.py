@@ -128,6 +128,12 @@ class HostPlan:
         return bool(self.reboot) or _restarts(self.control_plane)
 
     @property
+    def drained_for_restart(self) -> bool:
+        """A new container runtime ends all pods, so the node is always drained before."""
+        # No other node reaches pods with outdated addresses, so there is nothing to protect.
+        return (self.drain or self.replaces_runtime) and not self.renumbers
+
+    @property
     def interrupts_node(self) -> bool:
         return bool(self.reboot) or _restarts(self.node)
 
@@ -214,9 +220,7 @@ def _node_steps(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[Rollout
 
 
 def _node_step(number: int, host: str, plan: HostPlan) -> RolloutStep:
-    """A new container runtime ends all pods, so the node is always drained before."""
-    # No other node reaches pods with outdated addresses, so there is nothing to protect.
-    drained = (plan.drain or plan.replaces_runtime) and not plan.renumbers
+    drained = plan.drained_for_restart
     return RolloutStep(
         RESTART_NODES, number, host, plan.node, drained=drained, replaces_runtime=plan.replaces_runtime, renumbers=plan.renumbers
     )

@@ -133,6 +133,7 @@ class Topology:
     fixed_settings: Mapping[str, str]
     has_cloud_provider: bool
     hooks: Mapping[str, str]
+    pipeline: Mapping[str, str | bool]
     pools: Mapping[str, Pool]
     scale: _scale.Scale
     by_size: Mapping[str, Any]
@@ -211,6 +212,7 @@ def topology(inventory: Inventory) -> Topology:
         },
         has_cloud_provider=inventory.setting("cluster_cloud_provider") == "external",
         hooks={name: path for name, path in inventory.setting("cluster_hooks").items() if path},
+        pipeline={name: inventory.setting(f"cluster_plan_{name}") for name in ("json", "markdown", "fail_on_drift", "approved")},
         pools=_pool_checks.pools(inventory),
         networks={"pods": inventory.setting("cluster_pod_network"), "services": str(services)},
         services={"api": str(services[1]), "dns": str(services[DNS_INDEX])},

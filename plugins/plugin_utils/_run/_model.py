@@ -148,6 +148,15 @@ class Removal:
 
 
 @dataclasses.dataclass(frozen=True)
+class Preview:
+    """The parts again for the stage preview, which compares everything before the first change. Without a plan file they have no hosts."""
+
+    cluster: Cluster = Cluster()
+    survey: Survey = dataclasses.field(default_factory=Survey)
+    changes: Changes = dataclasses.field(default_factory=Changes)
+
+
+@dataclasses.dataclass(frozen=True)
 class Plan:
     """The plan of a run."""
 
@@ -159,21 +168,27 @@ class Plan:
     healing: Healing = Healing()
     replacement: Replacement = Replacement()
     removal: Removal = Removal()
+    preview: Preview = dataclasses.field(default_factory=Preview)
     decided: Sequence[str] = ()  # names of the parts that are decided
 
 
 def parse(data: Mapping[str, Any]) -> Plan:
     """The plan from the data that C(dataclasses.asdict) has made of it."""
-    changes, order = data["changes"], data["order"]
+    order, preview = data["order"], data["preview"]
     stages = {name: Stage(**order[name]) for name, default in vars(Order()).items() if isinstance(default, Stage)}
     return Plan(
         cluster=Cluster(**data["cluster"]),
         survey=Survey(**data["survey"]),
         programs=Programs(**data["programs"]),
-        changes=Changes(**{**changes, "hosts": {name: HostPlan(**host) for name, host in changes["hosts"].items()}}),
+        changes=_changes(data["changes"]),
         order=Order(**{**order, **stages}),
         healing=Healing(**data["healing"]),
         replacement=Replacement(**data["replacement"]),
         removal=Removal(**data["removal"]),
+        preview=Preview(Cluster(**preview["cluster"]), Survey(**preview["survey"]), _changes(preview["changes"])),
         decided=data["decided"],
     )
+
+
+def _changes(data: Mapping[str, Any]) -> Changes:
+    return Changes(**{**data, "hosts": {name: HostPlan(**host) for name, host in data["hosts"].items()}})

@@ -49,6 +49,16 @@ cluster_allow_even_etcd: false
 # Keep them outside the folder of the inventory, because Ansible would read them as inventory.
 cluster_hooks: {}
 
+# Files on the control node to which site --check and upgrade --check write their plan. See docs/howto/pipelines.md.
+cluster_plan_json: ""
+cluster_plan_markdown: ""
+
+# Whether such a check fails unless it finds that a run would change nothing.
+cluster_plan_fail_on_drift: false
+
+# A file that cluster_plan_json has written. site and upgrade change nothing if their plan is another one.
+cluster_plan_approved: ""
+
 # external, if a cloud controller manager looks after the nodes. Its manifests belong into addons_cloud_text.
 cluster_cloud_provider: none
 

@@ -115,6 +115,26 @@ argument_specs:
           new_spare:
             description: When heal has no spare for a dead member of etcd. It makes a machine, and puts it into the group C(etcd_spares).
             type: path
+      cluster_plan_json:
+        description:
+          - File on the control node to which C(site --check) and C(upgrade --check) write their plan as JSON. Empty for none.
+          - The page docs/howto/pipelines.md explains it.
+        type: path
+        default: ''
+      cluster_plan_markdown:
+        description: Like O(cluster_plan_json), as Markdown for a merge request.
+        type: path
+        default: ''
+      cluster_plan_fail_on_drift:
+        description: Whether C(site --check) and C(upgrade --check) fail, unless they have compared all hosts and a run would change nothing.
+        type: bool
+        default: false
+      cluster_plan_approved:
+        description:
+          - A file that O(cluster_plan_json) has written. C(site) and C(upgrade) stop before the first change if their plan is another one.
+          - Other playbooks ignore it. Empty for none.
+        type: path
+        default: ''
       cluster_cloud_provider:
         description:
           - With V(external), a cloud controller manager gives each node its provider ID, zone and addresses, and deletes the Nodes of machines

@@ -1,22 +1,6 @@
 ---
-# First, so that no token is valid before the admission policy is there.
-- name: Apply the access rules of pools
-  quorate.kubernetes.manifests:
-    server: "{{ __pools_server }}"
-    pki_directory: "{{ pools_pki_directory }}"
-    pki_passphrase: "{{ pools_pki_passphrase }}"
-    templates: ["{{ pools_access_template }}"]
-    record: pool_access
-
-- name: Publish what new machines get
-  quorate.kubernetes.pool_definitions:
-    server: "{{ __pools_server }}"
-    pki_directory: "{{ pools_pki_directory }}"
-    pki_passphrase: "{{ pools_pki_passphrase }}"
-    certificate_days: "{{ pools_certificate_days }}"
-    forget_after: "{{ pools_forget_after }}"
-    flannel_prefix: "{{ __pools_flannel_prefix }}"
-  register: __pools_published
+- name: Publish the pools
+  ansible.builtin.import_tasks: publish.yml
 
 - name: Update the nodes
   ansible.builtin.include_tasks: update_nodes.yml

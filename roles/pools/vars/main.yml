@@ -6,8 +6,9 @@ __pools_flannel_flag: >-
   {{ (flannel_flags | default({}, true) | quorate.kubernetes.as_mapping)['kube-annotation-prefix'] | default('flannel.alpha.coreos.com', true) }}
 
 # In a preview, the cluster may not run yet.
-__pools_can_ask: >-
-  {{ not ansible_check_mode or (ansible_facts.host_observation.components['pool-approver'] | default({})).get('unit', {}).get('active') == 'active' }}
+__pools_can_ask: "{{ not ansible_check_mode or __pools_approver_runs }}"
+__pools_approver_runs: >-
+  {{ (ansible_facts.host_observation.components['pool-approver'] | default({})).get('unit', {}).get('active') == 'active' }}
 
 __pools_plan: >-
   {{ __pools_staying | quorate.kubernetes.pool_plan(pools=cluster_topology.pools, revisions=__pools_revisions, batch=pools_batch) }}

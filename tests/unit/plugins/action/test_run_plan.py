@@ -19,6 +19,7 @@ TOPOLOGY = {
     "nodes": ["m1", "w1"],
     "etcd_spares": [],
     "hooks": {},
+    "pipeline": {},
     "has_cloud_provider": False,
     "pools": {},
     "components": [],

@@ -1,0 +1,9 @@
+---
+- name: "Handle the plan files: {{ __upgrade_plan_state }}"
+  quorate.kubernetes.plan_file:
+    state: "{{ __upgrade_plan_state }}"
+    playbook: "{{ __plan_playbook }}"
+    pki_directory: "{{ upgrade_pki_directory }}"
+    pki_passphrase: "{{ upgrade_pki_passphrase }}"
+  # One plan for all hosts.
+  run_once: true
