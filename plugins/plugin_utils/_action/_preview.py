@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import dataclasses
 import json
+import time
 import uuid
 from collections.abc import Iterable, Mapping
 from pathlib import Path
@@ -46,7 +47,7 @@ class Notes:
     def predicted(self, observation: Mapping[str, Any]) -> dict[str, Any]:
         """The observation of the host after its programs and certificates are installed."""
         files = {
-            path: {**(observation["files"].get(path) or {}), "digest": digest}
+            path: {**(observation["files"].get(path) or {}), "digest": digest, "changed": time.time()}
             for digests in _read(self._predictions())
             for path, digest in digests.items()
         }

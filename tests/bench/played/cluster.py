@@ -8,6 +8,7 @@ import ipaddress
 import json
 import os
 import re
+import shutil
 import subprocess
 import sys
 import time
@@ -119,15 +120,37 @@ class Cluster:
     def ping(self) -> Run:
         return self._run("adhoc", "all", "--module-name=ping")
 
-    def _run(self, program: str, *arguments: str) -> Run:
+    def job(self, folder: Path, playbook: str, *, options: str = "", **variables) -> Run:
+        """Run the text of a playbook with ansible-runner, in a new folder that has only the inventory and pki, and no ansible.cfg."""
+        shutil.copytree(self.inventory / "pki", folder / "inventory/pki")
+        inventory = self._write_inventory(folder / "inventory")
+        for name, text in {"project/job.yml": playbook, "env/cmdline": options, "env/extravars": json.dumps(variables)}.items():
+            (folder / name).parent.mkdir(exist_ok=True)
+            (folder / name).write_text(text)
+        (folder / "empty.cfg").touch()
+        settings = {
+            "ANSIBLE_CONFIG": str(folder / "empty.cfg"),
+            "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"),
+            "PATH": f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}",
+        }
+        arguments = ["run", folder, "--playbook=job.yml", f"--inventory={inventory}", "--ident=job"]
+        return self._execute([sys.executable, "-m", "ansible_runner", *arguments], settings)
+
+    def _write_inventory(self, folder: Path) -> Path:
         groups = {name: {"hosts": hosts} for name, hosts in self.groups.items()}
-        (self.inventory / "hosts.json").write_text(json.dumps({"all": {"vars": self.variables}, **groups}))
+        (folder / "hosts.json").write_text(json.dumps({"all": {"vars": self.variables}, **groups}))
+        return folder / "hosts.json"
+
+    def _run(self, program: str, *arguments: str) -> Run:
+        command = [sys.executable, "-m", "ansible", program, "-i", self._write_inventory(self.inventory), *arguments]
+        return self._execute(command, {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg")})
+
+    def _execute(self, command: list, settings: dict[str, str]) -> Run:
         environment = {
-            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
+            **settings,
             "ANSIBLE_CONNECTION_PLUGINS": str(Path(__file__).with_name("connection_plugins")),
             "ANSIBLE_NOCOLOR": "1",
         }
-        command = [sys.executable, "-m", "ansible", program, "-i", self.inventory / "hosts.json", *arguments]
         began, memory, log, calls = time.monotonic(), 0.0, self.folder / "output.log", []
         with serve(self._states, calls) as hosts, log.open("w") as output:
             environment = {**os.environ, **environment, "QUORATE_PLAYED": hosts}
