@@ -27,4 +27,4 @@ class ActionModule(_decision.DecisionAction):
     def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         change = {name: arguments[name] for name in ("kind", "name", "action", "content", "details")}
         _preview.Notes(task_vars).add(**change, host=_plan_file.CLUSTER if arguments["of_cluster"] else None)
-        return {}
+        return {"change": _plan_file.words(change)}

@@ -62,4 +62,10 @@ EXAMPLES = r"""
     content: [conntrack]
 """
 
-RETURN = r""" # """
+RETURN = r"""
+change:
+  description: The change, as the Markdown of the plan words it.
+  returned: success
+  type: str
+  sample: "system packages: install"
+"""
