@@ -9,6 +9,7 @@ release_summary: |
   Settings follow the size of the cluster, Events can have an etcd of their own, and a few broken workers do not stop a run.
   A lock on the cluster keeps the runs of several control nodes apart, and ``history`` says who has changed what.
   A bucket or a folder can keep the keys and the backups.
+  For pipelines, a check writes its plan as JSON and Markdown and can fail on drift, and a run can be held to an approved plan.
 
   It works with ansible-core 2.18 to 2.22, and needs no ``ansible.cfg``.
 
