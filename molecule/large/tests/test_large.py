@@ -23,6 +23,7 @@ from tests.cluster.ssh import forward_port
 from tests.cluster.wait import wait_until
 
 NODES = int(os.environ.get("QUORATE_TEST_NODES", "500"))
+NODES_AT_ONCE = 25
 PODS_OF_A_NODE = 10
 PODS_OF_A_SET = 250
 MASTERS = ["m1", "m2", "m3"]
@@ -115,6 +116,11 @@ def create(api, path, thing):
     assert response.status == 201, response.text
 
 
+def is_ready(api, name) -> bool:
+    conditions = api.get(f"/api/v1/nodes/{name}")["status"].get("conditions", [])
+    return any((one["type"], one["status"]) == ("Ready", "True") for one in conditions)
+
+
 def running(api) -> int:
     return sum(one["status"].get("readyReplicas", 0) for one in api.get(SETS)["items"])
 
@@ -140,7 +146,11 @@ def latencies(api, addresses) -> str:
 def test_pods_run_on_played_nodes(api, addresses, report):
     room = {"cpu": "8", "memory": "32Gi", "pods": "110"}
     node = {"spec": {"taints": [{"key": "played", "effect": "NoSchedule"}]}, "status": {"allocatable": room, "capacity": room}}
-    run_parallel(lambda one: create(api, "/api/v1/nodes", {"metadata": {"name": f"played-{one}", "labels": PLAYED}, **node}), range(NODES))
+    # KWOK has one queue for all leases. Behind hundreds of new ones, a renewal comes too late, and the pods of that node never get ready again.
+    for first in range(0, NODES, NODES_AT_ONCE):
+        names = [f"played-{number}" for number in range(first, min(first + NODES_AT_ONCE, NODES))]
+        run_parallel(lambda name: create(api, "/api/v1/nodes", {"metadata": {"name": name, "labels": PLAYED}, **node}), names)
+        wait_until("the nodes", lambda names=names: all(is_ready(api, name) for name in reversed(names)), within=120, every=1)
     began, pod = time.monotonic(), {"nodeSelector": PLAYED, "tolerations": [{"key": "played", "operator": "Exists"}]}
     pod.update(containers=[{"name": "main", "image": "played"}], automountServiceAccountToken=False)
     for number, first in enumerate(range(0, NODES * PODS_OF_A_NODE, PODS_OF_A_SET)):
