@@ -81,10 +81,14 @@ def _plan_files(component: Component, facts: Facts) -> list[ComponentStep]:
             steps.append(ComponentStep("write", file.path, reason))
         elif reason:
             steps.append(ComponentStep("attributes", file.path, reason))
-    wanted = {*(file.path for file in component.written()), component.inputs_path}
-    dropped = [path for path in dict.fromkeys([*facts.recorded, *component.obsolete]) if path not in wanted and facts.files.get(path)]
+    dropped = filter(facts.files.get, _unwanted(component, [*facts.recorded, *component.obsolete]))
     steps += [ComponentStep("remove", path, "no longer part of " + component.name) for path in dropped]
     return steps
+
+
+def _unwanted(component: Component, paths: Sequence[str]) -> list[str]:
+    wanted = {*(file.path for file in component.written()), component.inputs_path}
+    return [path for path in dict.fromkeys(paths) if path not in wanted]
 
 
 def _plan_unit(component: Component, facts: Facts, digest: str) -> list[ComponentStep]:
@@ -151,8 +155,7 @@ def _changed_inputs(component: Component, facts: Facts) -> list[str]:
             changed += _unit_changes(component, facts.unit_text) if file.path == component.unit_path else [file.path]
         elif is_newer(file.path):
             changed.append(file.path)
-    wanted = {*(file.path for file in component.written()), component.inputs_path}
-    return [*changed, *filter(is_newer, component.watch), *(path for path in facts.recorded if path not in wanted)]
+    return [*changed, *filter(is_newer, component.watch), *_unwanted(component, facts.recorded)]
 
 
 def _unit_changes(component: Component, before: str) -> list[str]:
