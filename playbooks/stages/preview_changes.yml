@@ -8,8 +8,9 @@
   check_mode: true
   diff: false
   tasks:
+    # Imported, because an include with run_once would give its facts only to the first host.
     - name: Check the CAs
-      ansible.builtin.include_role:
+      ansible.builtin.import_role:
         name: quorate.kubernetes.pki
         tasks_from: authorities
       # They are files of the control node.
