@@ -21,10 +21,16 @@ from tests.cluster.tls import http_status
 from tests.cluster.wait import wait_until, wait_until_empty
 
 PROMETHEUS = "http://127.0.0.1:19090"
-# They depend on the machine of the lab, or on a snapshot that this scenario does not save.
-IGNORED_ALERTS = {"ClockNotSynchronized", "DiskAlmostFull", "EtcdSnapshotOld"}
+# They depend on the machine of the lab, or on a backup that this scenario does not save.
+IGNORED_ALERTS = {"BackupOld", "ClockNotSynchronized", "DiskAlmostFull", "EtcdSnapshotOld"}
 # Components return these metrics only after the first event.
-AFTER_AN_EVENT = {"apiserver_admission_webhook_rejection_count", "apiserver_audit_error_total", "quorate_etcd_snapshot_time_seconds"}
+AFTER_AN_EVENT = {
+    "apiserver_admission_webhook_rejection_count",
+    "apiserver_audit_error_total",
+    "quorate_backup_has_keys",
+    "quorate_backup_time_seconds",
+    "quorate_etcd_snapshot_time_seconds",
+}
 
 
 @pytest.fixture(scope="module")

@@ -9,6 +9,7 @@ STATE is the folder with the records of the collection, and SNAPSHOTS the one wi
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import re
@@ -20,6 +21,8 @@ from collections.abc import Iterable, Iterator, Mapping
 SNAPSHOT = re.compile(r"\d{8}T\d{6}Z\.db")
 
 HELP = {
+    "quorate_backup_has_keys": "Whether the last good run of the playbook backup has saved the CAs and keys.",
+    "quorate_backup_time_seconds": "When the playbook backup last succeeded, in seconds since the epoch.",
     "quorate_certificate_not_after_seconds": "When a certificate expires, in seconds since the epoch. Of a CA bundle, the first certificate counts.",
     "quorate_component_active": "Whether the systemd unit of a component is active. One that a timer starts counts as active unless it has failed.",
     "quorate_etcd_snapshot_time_seconds": "When the newest snapshot of etcd on this host was saved, in seconds since the epoch.",
@@ -60,6 +63,13 @@ def snapshots(folder: str) -> Iterator[float]:
         yield from (os.path.getmtime(os.path.join(folder, name)) for name in os.listdir(folder) if SNAPSHOT.fullmatch(name))
 
 
+def backups(state: str) -> Iterator[Mapping[str, float]]:
+    """The last good backup, if this host has a record of one."""
+    with contextlib.suppress(FileNotFoundError, ValueError), open(os.path.join(state, "records.json"), encoding="utf-8") as file:
+        if (backup := json.load(file)["backup"])["time"]:
+            yield backup
+
+
 def render(metrics: Mapping[str, Iterable[tuple[str, float]]]) -> str:
     """The text format of Prometheus. Each value has its label, or an empty text."""
     lines = []
@@ -73,6 +83,8 @@ def main() -> None:
     state, folder = sys.argv[1:]
     text = render(
         {
+            "quorate_backup_has_keys": [("", backup["keys"]) for backup in backups(state)],
+            "quorate_backup_time_seconds": [("", backup["time"]) for backup in backups(state)],
             "quorate_certificate_not_after_seconds": [(f'path="{path}"', end) for path, end in certificates(state)],
             "quorate_component_active": [(f'name="{name}"', active) for name, active in components(state)],
             "quorate_etcd_snapshot_time_seconds": [("", newest) for newest in sorted(snapshots(folder))[-1:]],

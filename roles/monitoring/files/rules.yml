@@ -114,6 +114,24 @@ groups:
         annotations:
           summary: "The newest snapshot of etcd is older than 36 hours, or there is none."
           runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#etcdsnapshotold
+      - alert: BackupOld
+        expr: >-
+          absent(quorate_backup_time_seconds > time() - 6 * 86400)
+        for: 24h
+        labels:
+          severity: warning
+        annotations:
+          summary: "The last good backup is older than a week, or there is none."
+          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#backupold
+      - alert: BackupWithoutKeys
+        expr: >-
+          max(quorate_backup_has_keys and quorate_backup_time_seconds == scalar(max(quorate_backup_time_seconds))) == 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The last backup has no CAs and keys."
+          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#backupwithoutkeys
   - name: Control plane
     rules:
       - alert: ApiErrors

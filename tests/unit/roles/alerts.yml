@@ -44,6 +44,7 @@ tests:
     interval: 5m
     input_series:
       - {series: 'quorate_etcd_snapshot_time_seconds{instance="m1"}', values: 0x500}
+      - {series: 'quorate_backup_time_seconds{instance="m1"}', values: 0x500}
       - {series: 'quorate_certificate_not_after_seconds{path="/a.crt"}', values: 2600000x500}
       - {series: 'quorate_certificate_not_after_seconds{path="/b.crt"}', values: 9000000x500}
       - {series: 'quorate_component_active{name="etcd"}', values: 1x500}
@@ -57,3 +58,18 @@ tests:
       - expr: count by (alertname) (ALERTS{alertname="EtcdSnapshotOld", alertstate="firing"})
         eval_time: 40h
         exp_samples: [{labels: '{alertname="EtcdSnapshotOld"}', value: 1}]
+
+  - name: the last backup has no keys and gets old, and a host has missed it
+    interval: 5m
+    input_series:
+      - {series: 'quorate_backup_time_seconds{instance="m1"}', values: 100x2100}
+      - {series: 'quorate_backup_has_keys{instance="m1"}', values: 0x2100}
+      - {series: 'quorate_backup_time_seconds{instance="m2"}', values: 50x2100}
+      - {series: 'quorate_backup_has_keys{instance="m2"}', values: 1x2100}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertname=~"Backup.*", alertstate="firing"})
+        eval_time: 167h
+        exp_samples: [{labels: '{alertname="BackupWithoutKeys"}', value: 1}]
+      - expr: count by (alertname) (ALERTS{alertname="BackupOld", alertstate="firing"})
+        eval_time: 169h
+        exp_samples: [{labels: '{alertname="BackupOld"}', value: 1}]

@@ -9,6 +9,7 @@ import sys
 import time
 from pathlib import Path
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document
 from tests.self_signed import write_certificate
 
 SCRIPT = Path(__file__).resolve().parents[3] / "roles/monitoring/files/host_metrics.py"
@@ -30,6 +31,7 @@ def test_metrics_of_certificates_components_and_snapshots(tmp_path: Path) -> Non
     }
     for name in states:
         (tmp_path / f"components/{name}.json").write_text("{}", encoding="utf-8")
+    (tmp_path / "records.json").write_text(_document.signed(_document.Document(backup={"time": 1500, "keys": True}), secret="any"))
     snapshots = tmp_path / "snapshots"
     snapshots.mkdir()
     for name, saved in (("20261101T000000Z.db", 1000), ("20261102T000000Z.db", 2000), (".timer.new", 3000)):
@@ -52,6 +54,8 @@ def test_metrics_of_certificates_components_and_snapshots(tmp_path: Path) -> Non
     hour = float(values.pop(f'quorate_certificate_not_after_seconds{{path="{certificate}"}}')) - time.time()
     assert 3000 < hour <= 3600
     assert values == {
+        "quorate_backup_has_keys": "1",
+        "quorate_backup_time_seconds": "1500",
         'quorate_component_active{name="etcd"}': "1",
         'quorate_component_active{name="etcd-snapshot"}': "1",
         'quorate_component_active{name="flanneld"}': "0",
