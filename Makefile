@@ -25,6 +25,8 @@ export ANSIBLE_CONFIG := $(CURDIR)/ansible.cfg
 unexport PYTHONDONTWRITEBYTECODE
 # With this one, Python on the control node reads each module from its standard input byte by byte.
 unexport PYTHONUNBUFFERED
+# The clusters of the tests may have their keys in the workspace of a CI job.
+unexport CI_PROJECT_DIR GITHUB_WORKSPACE JENKINS_URL
 LAB := $(VENV)/bin/python -m lab
 
 # The versions of etcd for the integration tests.

@@ -22,6 +22,14 @@ if HERE.parts[-3:] != ("ansible_collections", "quorate", "kubernetes"):
     sys.path.insert(0, _ROOT.name)
 
 
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """`make test` skips tests marked as long."""
+    if os.environ.get("QUORATE_TEST_SHORT"):
+        long = [item for item in items if item.get_closest_marker("long")]
+        config.hook.pytest_deselected(items=long)
+        items[:] = [item for item in items if item not in long]
+
+
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
     """Write the numbers of passed, failed and skipped tests to a file. `make test` adds up all its runs of pytest."""
     # Workers of pytest-xdist report to the main process, which writes the total.

@@ -10,6 +10,8 @@ action_groups:
     - builtin
     - certificates
     - cluster_info
+    - cluster_lock
+    - cluster_records
     - component_plan
     - components
     - components_info
@@ -29,6 +31,7 @@ action_groups:
     - fact_check
     - flannel_network
     - group_host
+    - history_info
     - host_facts
     - host_reset
     - kubeconfig
@@ -44,6 +47,8 @@ action_groups:
     - pool_nodes
     - preflight
     - reboot_plan
+    - remote_snapshot
+    - remote_state
     - removal_plan
     - rollout
     - rotation

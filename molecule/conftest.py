@@ -39,12 +39,8 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
         metafunc.parametrize("rebooted_host", sorted(groups["workers"]["hosts"])[:1] if os.environ.get("QUORATE_TEST_SHORT") else hosts)
 
 
-def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Run the upgrade first, so that all other tests check the upgraded cluster. `make test` skips tests marked as long."""
-    if os.environ.get("QUORATE_TEST_SHORT"):
-        long = [item for item in items if item.get_closest_marker("long")]
-        config.hook.pytest_deselected(items=long)
-        items[:] = [item for item in items if item not in long]
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """Run the upgrade first, so that all other tests check the upgraded cluster."""
     items.sort(key=lambda item: not item.path.name.startswith("test_upgrade"))
 
 

@@ -27,6 +27,15 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
+    # An outdated or incomplete folder must not reach the other control nodes.
+    - name: Compare the CAs with the hosts
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.pki
+        tasks_from: authorities
+        apply: {check_mode: true}
+      # They are files of the control node.
+      run_once: true
+
     - name: Compare the folder with the remote
       ansible.builtin.include_role:
         name: quorate.kubernetes.pki
@@ -45,6 +54,18 @@
         name: quorate.kubernetes.etcd
         tasks_from: send_snapshot
       # It is a file of the control node.
+      run_once: true
+
+- name: Tell status and the alerts about the backup
+  # Without one of these, there is no snapshot.
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
+    - name: Store the records in the cluster
+      quorate.kubernetes.cluster_records:
+        backup: "{{ 'whole' if __pki_archived.path is defined else 'snapshot' }}"
+      # They belong to the cluster.
       run_once: true
 
 - name: Release the lock of the cluster

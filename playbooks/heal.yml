@@ -2,20 +2,12 @@
 # Replaces dead members of etcd with hosts of the group etcd_spares: ansible-playbook -i INVENTORY quorate.kubernetes.heal
 # The decision needs answers from a majority of the members. Without quorum nothing is changed.
 # The watcher (playbook watch_etcd) runs it with -e heal_mode=patient. Then it ignores short outages and limits the number of replacements.
-- name: Check the inventory
-  hosts: localhost:all
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  any_errors_fatal: true
-  tasks:
-    - name: Check the inventory
-      ansible.builtin.import_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: check
-      vars:
-        # Other runs may work on the cluster until something has to be changed. The lock is taken then.
-        __cluster_lock: false
-        __cluster_needs: etcd
+- name: Check the inventory, and read the records
+  import_playbook: stages/begin.yml
+  vars:
+    # The lock is taken once something has to be changed.
+    __cluster_lock: false
+    __cluster_needs: etcd
 
 - name: Query every member of etcd for its status
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.etcd') }}"
@@ -167,6 +159,11 @@
         name: quorate.kubernetes.heal
         tasks_from: record
 
+    - name: Store the records in the cluster
+      quorate.kubernetes.cluster_records:
+      # They belong to the cluster.
+      run_once: true
+
 - name: Send the record to the remote, but heal also if that is down
   hosts: "{{ lookup('quorate.kubernetes.plan', 'replacement.spares') if lookup('quorate.kubernetes.plan', 'cluster.with_remote') else [] }}"
   strategy: ansible.builtin.linear
@@ -257,6 +254,3 @@
 
 - name: Release the lock of the cluster
   import_playbook: stages/unlock.yml
-  vars:
-    # Otherwise this run has no lock.
-    __unlock_sends: "{{ (lookup('quorate.kubernetes.plan', 'replacement.spares') + lookup('quorate.kubernetes.plan', 'healing.ask_again')) | length > 0 }}"

@@ -1,20 +1,11 @@
 ---
 # Lists the runs that have changed the cluster, and why they restarted components: ansible-playbook -i INVENTORY quorate.kubernetes.history
 # It changes nothing. -e cluster_history_length=100 lists more than the last 20.
-- name: Check the inventory
-  hosts: localhost:all
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  any_errors_fatal: true
-  tasks:
-    - name: Check the inventory
-      ansible.builtin.import_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: check
-      vars:
-        # Other runs may work on the cluster.
-        __cluster_lock: false
-        __cluster_needs: masters
+- name: Check the inventory, and read the records
+  import_playbook: stages/begin.yml
+  vars:
+    __cluster_lock: false
+    __cluster_needs: masters
 
 - name: Read the history
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.lock') }}"

@@ -103,6 +103,11 @@
       # One record for the cluster.
       run_once: true
 
+    - name: Store the records in the cluster
+      quorate.kubernetes.cluster_records:
+      # They belong to the cluster.
+      run_once: true
+
     - name: Configure the API servers to refuse them
       ansible.builtin.import_role:
         name: quorate.kubernetes.masters

@@ -56,6 +56,13 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
+    - name: Check that this run still holds the lock of the cluster
+      quorate.kubernetes.cluster_lock:
+        state: held
+        majority: "{{ cluster_lock_majority | default(true) }}"
+      # One lock for all hosts.
+      run_once: true
+
     - name: Stop the control plane
       ansible.builtin.import_role:
         name: quorate.kubernetes.restore

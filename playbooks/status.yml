@@ -1,20 +1,11 @@
 ---
 # Reports whether the cluster is healthy, what is broken, and what to do: ansible-playbook -i INVENTORY quorate.kubernetes.status
 # It changes nothing. The exit code is 2 if something is broken. -e status_wait=300 waits for up to 300 seconds until nothing is.
-- name: Check the inventory
-  hosts: localhost:all
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  any_errors_fatal: true
-  tasks:
-    - name: Check the inventory
-      ansible.builtin.import_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: check
-      vars:
-        # Other runs may work on the cluster.
-        __cluster_lock: false
-        __cluster_needs: inventory
+- name: Check the inventory, and read the records
+  import_playbook: stages/begin.yml
+  vars:
+    __cluster_lock: false
+    __cluster_needs: inventory
 
 - name: Observe the cluster
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"

@@ -23,5 +23,7 @@ def history(root: Path) -> Path:
 
 def run(script: bytes, *, root: Path) -> bytes:
     directory(root).parent.mkdir(parents=True, exist_ok=True)
-    moved = script.replace(b"\nclaims=", f"\nclaims={root}".encode(), 1).replace(b"\nhistory=", f"\nhistory={root}".encode(), 1)
+    moved = script
+    for name in ("claims", "history", "records"):
+        moved = moved.replace(f"\n{name}=".encode(), f"\n{name}={root}".encode(), 1)
     return subprocess.run(["/bin/sh"], input=moved, capture_output=True, check=True).stdout

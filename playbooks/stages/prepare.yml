@@ -49,6 +49,12 @@
         name: quorate.kubernetes.artifacts
         tasks_from: fetch
 
+    # The digests that were just pinned, and the stage of a rotation.
+    - name: Store the records in the cluster
+      quorate.kubernetes.cluster_records:
+      # They belong to the cluster.
+      run_once: true
+
     - name: Decide which hosts get programs
       ansible.builtin.import_role:
         name: quorate.kubernetes.cluster

@@ -1,10 +1,15 @@
 ---
 - name: Send what the run has changed to the remote
-  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.with_remote') if __unlock_sends | default(true) else [] }}"
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.with_remote') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
+    - name: Store the records in the cluster, because the remote may be down
+      quorate.kubernetes.cluster_records:
+      # They belong to the cluster.
+      run_once: true
+
     - name: Compare the folder with the remote
       ansible.builtin.include_role:
         name: quorate.kubernetes.pki
@@ -18,6 +23,11 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
+    - name: Store the records in the cluster
+      quorate.kubernetes.cluster_records:
+      # They belong to the cluster.
+      run_once: true
+
     - name: Record that the run has finished, and release the lock
       quorate.kubernetes.cluster_lock:
         state: released

@@ -20,8 +20,10 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
     _observation,
     _preview,
     _scale_record,
+    _workspace,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _authority,
     _authority_apply,
@@ -33,9 +35,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _rotation_repair,
     _x509,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file
 
 ARGUMENT_SPEC: dict[str, Any] = {
+    "allow_workspace": {"type": "bool", "default": False},
     "pki_directory": {"type": "path", "required": True},
     "passphrase": {"type": "str", "default": "", "no_log": True},
     "days": {"type": "int", "default": 3650},
@@ -76,6 +80,7 @@ class ActionModule(ActionBase):
         _authority.refuse_foreign(store, {name: certificates or {} for name, certificates in hosts.items()})
         denials = _denials.find(task_vars, store)
         denials.refuse([host["name"] for host in topology["hosts"].values()] if denials.unrecorded else ())
+        masters = {name: observed.get(name, {}) for name in topology.get("masters", ())}
         warnings = maker.check()
         if not arguments["restores"]:
             warnings += _folder_owners.check_authorities(store, task_vars, observed, kubeconfig=arguments["kubeconfig"] or "")
@@ -83,19 +88,22 @@ class ActionModule(ActionBase):
         steps = maker.steps()
         if steps:
             _authority_apply.refuse_lost(maker, store, hosts)
+            _workspace.refuse(store.directory, task_vars, allowed=arguments["allow_workspace"])
         if not arguments["restores"]:
-            _outdated_keys.refuse(store, {name: observed.get(name, {}) for name in topology.get("masters", ())})
+            _outdated_keys.refuse(store, masters)
+            _outdated_keys.refuse_earlier_stage(store, _memory.read().found.rotation["stages"], record=_claim.RECORDS)
         # Before the keys, because a cluster with keys and without a record has the narrow pod network.
         recorded = _scale_record.record(store, topology, apply=not self._task.check_mode)
-        if steps and not self._task.check_mode:
-            steps = maker.carry_out()
         if not self._task.check_mode:
+            steps = maker.carry_out() if steps else steps
             _folder_owners.claim_authorities(store, task_vars)
         warnings += denials.record(apply=not self._task.check_mode)
         members = {name: one for name, one in observed.items() if name in topology["hosts"]}
         repair = _rotation_repair.plan(_rotation.Rotation(store, settings), _rotation_repair.find(store, topology, members))
         for step in () if self._task.check_mode else repair.steps.values():
             step.do()
+        if any(masters.values()):
+            _memory.confirm(store)
         # What else changes in the folder is either no drift, or shows in the changes of hosts.
         if notes := _preview.notes(task_vars):
             for name in repair.steps:

@@ -17,16 +17,21 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import wait_until
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _decision, _host_action, _run_lock, _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _folder, _holder, _keeper
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _decision, _host_action, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _folder, _holder, _keeper, _run_lock
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document, _files, _memory
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "host": {"type": "str", "default": ""},
     "majority": {"type": "bool", "default": True},
-    "state": {"type": "str", "choices": ["claimed", "held", "released"], "required": True},
+    "state": {"type": "str", "choices": ["claimed", "held", "read", "released"], "required": True},
+    "update": {"type": "bool", "default": False},
+    "wait": {"type": "bool", "default": True},
 }
 
 ANSWER_SECONDS = 45
+READ_SECONDS = 15
 RELEASE_SECONDS = 10
 
 
@@ -65,12 +70,11 @@ class ActionModule(_host_action.HostAction):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = {**super().run(tmp, task_vars), "changed": False, "enough": True}
         arguments = _arguments.validated(self, ARGUMENT_SPEC)
-        if self._task.check_mode:
-            return result
-        verb = {"claimed": self._take, "held": self._check, "released": self._release}[arguments["state"]]
+        take = self._read if self._task.check_mode else self._take
+        verb = {"claimed": take, "held": self._check, "read": self._read, "released": self._release}[arguments["state"]]
         try:
             return {**result, **verb(_folder.of_this_run(), arguments, task_vars or {})}
-        except _decision.Refused as error:
+        except (_decision.Refused, _local.LocalError) as error:
             return {**result, "failed": True, "msg": str(error)}
 
     def _take(self, folder: _folder.Folder, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
@@ -82,14 +86,45 @@ class ActionModule(_host_action.HostAction):
             claim = _claim.Claim(run, _holder.of_this_run(task_vars), sorted(chosen) if chosen <= set(cluster.only_workers) else ())
         # The playbook heal asks again, with other members.
         folder.begin(claim, hosts=cluster.lock)
-        if not folder.keeper(host).exists():
+        if folder.keeper(host).exists():
+            return {"enough": bool(claim.workers)}
+        self._use_pipelining()
+        answer, asked = self._wait_for_claim(claim, host=host)
+        folder.answered(host, answer, asked=asked)
+        # It is not asked again, because it may have refused a password.
+        if answer.cause:
+            return {"enough": False, "warnings": [f"The lock of the cluster was not taken on {host}: {answer.cause.rstrip('.')}."]}
+        document = _document.verified(answer.records, secrets=_memory.read().secrets)
+        records = answer.records if document or not answer.records else None
+        _keeper.Keeper(claim, host=host, folder=folder, ask=self._ask, records=records).start(process=_run_lock.this_run())
+        return {"enough": bool(claim.workers), **self._follow(document, arguments, task_vars)}
+
+    def _read(self, _lock: _folder.Folder, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """A run stores new records on every host that it reaches, so a majority is enough."""
+        hosts, memory, result = _run_plan.current(task_vars).cluster.lock, _memory.read(), {}
+        if not memory.secrets or 2 * len(set(memory.answered).intersection(hosts)) > len(hosts):
+            return {}
+        if arguments["host"] not in memory.answered:
             self._use_pipelining()
-            answer, asked = self._wait_for_claim(claim, host=host)
-            folder.answered(host, answer, asked=asked)
-            # A host that has refused a password must not be asked again and again.
+            answer = self._ask(_claim.script(_claim.Claim("", {}), "read"), seconds=READ_SECONDS)
             if not answer.cause:
-                _keeper.Keeper(claim, host=host, folder=folder, ask=self._ask).start(process=_run_lock.this_run())
-        return {"enough": bool(claim.workers) and folder.keeper(host).exists()}
+                result = self._follow(_document.verified(answer.records, secrets=memory.secrets), arguments, task_vars)
+        return {"enough": False, **result}
+
+    def _follow(self, document: _document.Document | None, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Bring the records of the control node up to those of a host."""
+        document, directory = document or _document.Document(), task_vars["cluster_topology"]["directory"]
+        update = _files.update(directory, document.records, source="the cluster")
+        with _memory.changing() as memory:
+            memory.found = _document.merged(memory.found, document)
+            memory.answered.append(arguments["host"])
+            memory.is_outdated |= bool(update.changed)
+        if update.changed:
+            said = f"{arguments['host']} has a newer {', '.join(update.changed)}. {directory} is up to date now."
+            if not arguments["update"]:
+                raise _decision.Refused(f"{said} Nothing else was changed. Run again.")
+            self._display.display(said)
+        return {"warnings": update.warnings} if update.warnings else {}
 
     def _wait_for_claim(self, claim: _claim.Claim, *, host: str) -> tuple[_claim.Answer, float]:
         """The answer of a host, and when it was asked. Another claim is waited out, unless its renewal shows that its run lives."""
@@ -110,12 +145,12 @@ class ActionModule(_host_action.HostAction):
                 )
             time.sleep(1)
 
-    def _ask(self, script: bytes) -> _claim.Answer:
+    def _ask(self, script: bytes, *, seconds: int = ANSWER_SECONDS) -> _claim.Answer:
         try:
-            with _at_most(ANSWER_SECONDS):
+            with _at_most(seconds):
                 done = _host_action.connected(self, lambda: self._low_level_execute_command("sh", in_data=script), variables={})
         except NoAnswer:
-            return _claim.Answer(cause=f"it has not answered within {ANSWER_SECONDS} s")
+            return _claim.Answer(cause=f"it has not answered within {seconds} s")
         except (AnsibleError, OSError) as error:
             return _claim.Answer(cause=one_line(str(error)) or "it is unreachable")
         return _claim.answer(done["stdout"], done["stderr"])
@@ -123,7 +158,7 @@ class ActionModule(_host_action.HostAction):
     def _check(self, folder: _folder.Folder, arguments: Mapping[str, Any], _task_vars: Mapping[str, Any]) -> dict[str, Any]:
         hosts = folder.hosts()
         # A host that has just rebooted gets its claim with the next renewal.
-        can_return = 2 * sum(folder.keeper(host).exists() for host in hosts) > len(hosts)
+        can_return = arguments["wait"] and 2 * sum(folder.keeper(host).exists() for host in hosts) > len(hosts)
         if arguments["majority"] and not wait_until(lambda: not _lacks_majority(folder), timeout=_claim.LIFE_SECONDS * can_return):
             raise _decision.Refused(
                 f"{_lacks_majority(folder)} Another run may be at work on the others, so this one restarts no member and no API server. "
@@ -132,7 +167,7 @@ class ActionModule(_host_action.HostAction):
         return {}
 
     def _release(self, folder: _folder.Folder, _arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        if not folder.claim():
+        if self._task.check_mode or not folder.claim():
             return {}
         lost = set(task_vars["ansible_play_hosts_all"]).difference(task_vars["ansible_play_hosts"])
         folder.note(absent=sorted({*lost, *_run_plan.left_out(task_vars)}))

@@ -19,6 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _healing_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record, _replacement
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files
 
 # Ansible does not read files as inventory whose name starts with a dot.
 MEMORY = ".quorate-watch.json"
@@ -50,7 +51,7 @@ class Watch:
 
     def __init__(self, directory: str, *, now: float) -> None:
         self._memory_path = os.path.join(directory, MEMORY)
-        self._record_path = os.path.join(directory, _replacement.FILE)
+        self._directory = directory
         self.now = now
 
     def memory(self) -> _healing_plan.Memory:
@@ -65,10 +66,10 @@ class Watch:
         _local.write_private(self._memory_path, content.encode())
 
     def record(self) -> list[_replacement.Replacement]:
-        return _replacement.parse((_local.read(self._record_path) or b"").decode("utf-8", "replace"))
+        return _replacement.parse(_files.read(self._directory, _replacement.FILE))
 
     def write_record(self, replacements: list[_replacement.Replacement]) -> None:
-        _local.write_private(self._record_path, _replacement.render(replacements).encode())
+        _files.write(self._directory, _replacement.FILE, _replacement.render(replacements))
 
 
 class ActionModule(ActionBase):

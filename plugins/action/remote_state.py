@@ -13,19 +13,22 @@ from typing import Any, ClassVar
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state, _state_plan
+
+UNCHECKED = "{pki} differs from {remote}. It was not sent, because this run has not compared it with the masters. Run backup."
 
 
 class ActionModule(_decision.DecisionAction):
-    """Check the state, or send it."""
+    """Send the state, if it has changed."""
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "passphrase": {"type": "str", "required": True, "no_log": True},
         "pki_directory": {"type": "path", "required": True},
         "required": {"type": "str", "choices": ["all", "none", "pki"], "default": "all"},
         "settings": {"type": "dict", "default": {}, "no_log": True},
-        "state": {"type": "str", "choices": ["current", "sent"], "default": "sent"},
     }
 
     def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -37,16 +40,15 @@ class ActionModule(_decision.DecisionAction):
         pki = Path(os.path.abspath(arguments["pki_directory"]))
         state = _state.State(Path(topology["directory"]), pki, remote, arguments["passphrase"], known["owner"])
         try:
-            if arguments["state"] == "sent":
-                return self._send(state, required=arguments["required"], problem=known["problem"])
-            if not known["problem"]:
-                state.check_current()
+            return self._send(state, required=arguments["required"], problem=known["problem"])
         except (_client.RemoteError, _local.LocalError, OSError) as error:
             raise _decision.Refused(str(error)) from error
-        return {"plan": []}
 
     def _send(self, state: _state.State, *, required: str, problem: str) -> dict[str, Any]:
-        parts = state.changed()
+        # Without the lock, as in a check of the watcher, another run may be changing the folder.
+        parts = state.changed() if self._task.check_mode or _folder.of_this_run().claim() else []
+        if _state_plan.PKI in parts and not _memory.read().checked:
+            return {"plan": [], "warnings": [UNCHECKED.format(pki=state.pki, remote=state.remote.path)]}
         plan = [f"send the CAs, keys and records to {state.remote.path}"] if parts else []
         try:
             # The passphrase was not tried then. With a wrong one, nobody else could open the new archive.

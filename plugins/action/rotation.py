@@ -15,7 +15,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _folder_owners, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _folder_owners, _observation, _workspace
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _authority,
     _authority_apply,
@@ -27,10 +28,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _rotation_repair,
     _x509,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 
 END = "end"
 ARGUMENT_SPEC: dict[str, Any] = {
     "accept_downtime": {"type": "bool", "default": False},
+    "allow_workspace": {"type": "bool", "default": False},
     "ignore_outdated_clients": {"type": "bool", "default": False},
     "names": {"type": "list", "elements": "str", "choices": list(_rotation.NAMES), "required": True},
     "key_type": {"type": "str", "choices": list(_model.KEY_TYPES), "default": _model.KEY_TYPES[0]},
@@ -81,7 +84,9 @@ class ActionModule(ActionBase):
         # Before the first change: for an expired CA in an outdated copy, the run would stop a healthy etcd. The module authorities warns later.
         _authority.refuse_foreign(store, {host: one.get("certificates") or {} for host, one in observed.items()})
         _outdated_keys.refuse(store, {host: observed[host] for host in topology["masters"]})
+        _outdated_keys.refuse_earlier_stage(store, _memory.read().found.rotation["stages"], record=_claim.RECORDS)
         _folder_owners.check_authorities(store, task_vars, observed)
+        _workspace.refuse(store.directory, task_vars, allowed=arguments["allow_workspace"])
         settings = _authority_apply.Settings(passphrase=arguments["passphrase"], days=arguments["days"], key_type=arguments["key_type"])
         rotation = _rotation.Rotation(store, settings, expired=_without_renewal(store, observed.values()))
         # New pools get their CA later in this run.
@@ -104,6 +109,7 @@ class ActionModule(ActionBase):
         if stage == END:
             if not self._task.check_mode:
                 rotation.end(due)
+                _memory.confirm(store)
             return {"changed": False, "rotated": [], "expired": [], "plan": [], "postponed": "", "next": {}, **_notes(behind, warnings)}
         expired = [name for name in names if rotation.has_expired(name)]
         if stage == _rotation.USE and "kubernetes" in due and not rotation.links("kubernetes") and not arguments["ignore_outdated_clients"]:

@@ -22,6 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation, _rotation_repair
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _plan as _pki_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _model as _status_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _page, _report
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import BROKEN, HEALTHY, WARNING
@@ -91,7 +92,7 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
     store = _authority.AuthorityStore(arguments["pki_directory"])
     issuers = {name: store.issuer(name) for name in (_pki_model.ALL_AUTHORITIES if topology.get("pools") else _pki_model.AUTHORITIES)}
     observed = {name: _status_model.observation_of(one.get("status_host")) for name, one in variables.items()}
-    folder = arguments["backup_directory"]
+    folder, backup = arguments["backup_directory"], _memory.read().found.backup
     folders = (folder, _snapshots.hidden(folder)) if folder else ()
     return _status_model.Facts(
         now=now,
@@ -108,6 +109,8 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
         rotations=tuple(_rotation.unfinished(store)),
         cut_off=tuple(_rotation_repair.find(store, topology, observed)),
         snapshot=_status_model.newest_snapshot([name for one in folders if os.path.isdir(one) for name in os.listdir(one)]),
+        backup=backup["time"],
+        backup_has_keys=backup["keys"],
         settings=_status_model.Settings(
             inventory=inventory_options(task_vars.get("ansible_inventory_sources") or []),
             coredns=arguments["coredns"],

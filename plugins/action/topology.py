@@ -30,7 +30,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
     _inventory_sources,
     _pool_settings,
     _remote_state,
-    _run_lock,
     _scale_record,
     _setting_checks,
     _templates,
@@ -39,6 +38,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated imp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks, _group_checks, _host_checks, _other_tools
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._topology import problems, topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _run_lock
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "addresses": {"type": "dict", "default": {}},
@@ -46,6 +47,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "installs": {"type": "bool", "default": False},
     "lock": {"type": "bool", "default": True},
     "needs_addresses": {"type": "bool", "default": False},
+    "provisional": {"type": "bool", "default": False},
     "replaced": {"type": "dict", "default": {}},
     "run": {"type": "str", "default": ""},
 }
@@ -93,9 +95,10 @@ class ActionModule(ActionBase):
         variables = {host: _ansible.raw_variables(task_vars["hostvars"], host) for host in hosts}
         if _is_second(variables.values(), run=arguments["run"]):
             return {**result, "failed": True, "msg": SECOND_PLAYBOOK}
-        read, folder, found = self._read(groups, variables=variables, task_vars=task_vars, again=bool(arguments["run"]))
+        read, beside, found = self._read(groups, variables=variables, task_vars=task_vars, again=bool(arguments["run"]))
+        folder, state_problems = _inventory_folder.of_state(read.settings, folder=beside)
         # Other problems would follow from these, and their remedies would be wrong.
-        found = found or _group_checks.several_clusters(read.inventory)
+        found = found or state_problems or _group_checks.several_clusters(read.inventory)
         remote, remote_warnings, found = ({}, [], found) if found else _remote_state.fetch(read, folder=folder)
         if found:
             return {**result, **refusal(found)}
@@ -105,11 +108,13 @@ class ActionModule(ActionBase):
         inventory, replacement_problems = _inventory_records.with_replacements(inventory, folder=folder, further=arguments["replaced"])
         inventory, expulsion_problems = _inventory_records.with_expulsions(inventory, folder=folder, further=arguments["expelled"])
         inventory, address_problems = _inventory_records.with_addresses(inventory, folder=folder, further=arguments["addresses"])
-        inventory, scale_problems = _scale_record.with_scale(inventory, _authority_check.store_of(settings, folder=folder))
+        store = _authority_check.store_of(settings, folder=folder)
+        inventory, scale_problems = _scale_record.with_scale(inventory, store)
+        unknown = list(_host_checks.unknown_addresses(inventory)) if arguments["needs_addresses"] else []
         found += [
             *scale_problems,
             *address_problems,
-            *(_host_checks.unknown_addresses(inventory) if arguments["needs_addresses"] else ()),
+            *(() if arguments["provisional"] else unknown),
             *replacement_problems,
             *expulsion_problems,
             *read.problems,
@@ -129,7 +134,7 @@ class ActionModule(ActionBase):
         )
         found += check(settings)
         if not found:
-            found += _pool_settings.problems(inventory, templar=self._templar, task_vars=task_vars, folder=folder, check=check)
+            found += _pool_settings.problems(inventory, templar=self._templar, task_vars=task_vars, folder=beside, check=check)
         _deprecated_variables.warn(settings.given.values())
         if warnings := [*remote_warnings, *read.warnings, *_flag_checks.warnings(inventory)]:
             result["warnings"] = warnings[:SHOWN_PROBLEMS]
@@ -142,16 +147,19 @@ class ActionModule(ActionBase):
             _inventory_records.forget_replacements(inventory, folder=folder)
             _inventory_records.forget_expulsions(folder=folder)
             _inventory_records.record_addresses(inventory, folder=folder)
+        with _memory.changing() as memory:
+            memory.is_outdated, memory.secrets = bool(unknown), _memory.secrets_of(store) if store else []
+        places = {"directory": folder, "inventory_directory": beside, "remote": remote}
         # Cached facts of earlier runs have another ID and are ignored.
-        fact = {**topology(inventory).as_fact(), "directory": folder, "remote": remote, "run": arguments["run"] or uuid.uuid4().hex}
-        moved = {host: ["inventory_dir"] for host, own in variables.items() if own.get("inventory_dir") != folder}
+        fact = {**topology(inventory).as_fact(), **places, "run": arguments["run"] or uuid.uuid4().hex}
+        moved = {host: ["inventory_dir"] for host, own in variables.items() if own.get("inventory_dir") != beside}
         converted = {host: [*moved.get(host, ()), *read.converted.get(host, ())] for host in sorted({*moved, *read.converted})}
         return {**result, "changed": False, "topology": fact, "converted": converted}
 
     def _read(
         self, groups: Mapping[str, list[str]], *, variables: Mapping[str, Mapping[str, Any]], task_vars: Mapping[str, Any], again: bool
     ) -> tuple[_inventory_reader.Read, str, list[Problem]]:
-        """The variables, the folder of the cluster, and the problems that make all other checks pointless."""
+        """The variables, the folder of the inventory, and the problems that make all other checks pointless."""
         sources = task_vars.get("ansible_inventory_sources") or []
         folders = {host: _inventory_folder.of_host(own, templar=self._templar) for host, own in variables.items()}
         folder, found = _inventory_folder.find(folders, groups=groups, sources=sources)

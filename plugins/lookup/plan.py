@@ -13,6 +13,7 @@ description:
   - The plays of the collection take their hosts and batches from the plan. M(quorate.kubernetes.run_plan) decides its parts.
   - A part that is not decided has no hosts. An unknown field is an error, also in a syntax check.
   - The field C(left_out) has the workers that have failed so far, and that the run goes on without. No other list has them.
+  - The field C(has_outdated_records) is true if the cluster had newer records than the topology was computed from.
   - It is internal to the playbooks of the collection. C(plugins/plugin_utils/_run/_model.py) describes the fields.
 options:
   _terms:
@@ -48,6 +49,7 @@ from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 
 FROM_THE_BEGINNING = (
     "Nothing was changed, because --start-at-task leaves out the tasks that check the cluster and plan the run. Run the playbook from its beginning: it "
@@ -62,6 +64,8 @@ class LookupModule(LookupBase):
         self.set_options(direct=kwargs)
         if terms == ["left_out"]:
             return [_run_plan.left_out(variables or {})]
+        if terms == ["has_outdated_records"]:
+            return [_memory.read().is_outdated]
         value: Any = _run_plan.data(variables or {})
         if not value["decided"] and _ansible.command_line().get("start_at_task"):
             raise AnsibleLookupError(FROM_THE_BEGINNING)

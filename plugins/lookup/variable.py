@@ -17,7 +17,7 @@ notes:
 options:
   _terms:
     description:
-      - Names of variables. V(inventory_dir) is the folder of the cluster.
+      - Names of variables. V(inventory_dir) is the folder of the inventory.
     type: list
     elements: str
     required: true
@@ -57,9 +57,9 @@ class LookupModule(LookupBase):
         self.set_options(direct=kwargs)
         topology = self.get_option("topology")
         evaluator = _expressions.Evaluator(
-            self._templar, {**(variables or {}), "cluster_topology": topology, "inventory_dir": topology["directory"]}
+            self._templar, {**(variables or {}), "cluster_topology": topology, "inventory_dir": topology["inventory_directory"]}
         )
         try:
-            return [topology["directory"] if name == "inventory_dir" else evaluator.for_roles(str(name)) for name in terms]
+            return [topology["inventory_directory"] if name == "inventory_dir" else evaluator.for_roles(str(name)) for name in terms]
         except (_expressions.ExpressionError, VariableError, KeyError) as error:
             raise AnsibleLookupError(f"{', '.join(terms)} cannot be computed: {error}. Set it to a value, or leave it out.") from None

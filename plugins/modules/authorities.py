@@ -32,6 +32,11 @@ extends_documentation_fragment:
   - quorate.kubernetes._attributes.action
   - quorate.kubernetes._internal
 options:
+  allow_workspace:
+    description:
+      - Whether to change O(pki_directory) in the workspace of a CI job or of AWX, although the cluster has no remote.
+    type: bool
+    default: false
   pki_directory:
     description:
       - Directory of the authorities. It gets the mode 0700, its files 0600.

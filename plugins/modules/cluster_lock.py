@@ -15,7 +15,8 @@ description:
   - A process of the control node renews each claim while the run lives, and stores the record of the run for the playbook C(history).
     A claim that is not renewed ends after 60 seconds.
   - A run that is limited to workers claims only these workers, on one host.
-  - It never reports a change, because no claim outlasts its run. In check mode it does nothing.
+  - Each host returns the records of the cluster. Outdated records on the control node are brought up to them, also in check mode.
+  - It never reports a change, because no claim outlasts its run. In check mode it claims nothing.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action
@@ -23,7 +24,7 @@ extends_documentation_fragment:
 options:
   host:
     description:
-      - With O(state=claimed), the host that the task is delegated to.
+      - With O(state=claimed) and O(state=read), the host that the task is delegated to.
     type: str
     default: ""
   majority:
@@ -35,10 +36,21 @@ options:
     description:
       - V(claimed) takes the claim on one host. It fails if another run holds it, but not if the host is unreachable.
       - V(held) fails if the run has asked for the lock, and does not hold it on a majority of the hosts now.
+      - V(read) only reads the records of one host.
       - V(released) records that the run has finished, and gives all claims back.
     type: str
-    choices: [claimed, held, released]
+    choices: [claimed, held, read, released]
     required: true
+  update:
+    description:
+      - Whether the run computes its topology again if records were outdated. Otherwise the task fails then.
+    type: bool
+    default: false
+  wait:
+    description:
+      - Whether O(state=held) waits for claims that may return, such as that of a host that has rebooted.
+    type: bool
+    default: true
 seealso:
   - module: quorate.kubernetes.history_info
 """
@@ -51,7 +63,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 enough:
-  description: Whether the run needs no claim on a further host.
+  description: Whether the run needs to ask no further host.
   returned: always
   type: bool
 """

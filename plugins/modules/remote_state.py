@@ -12,6 +12,7 @@ version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
   - Sends them as a new encrypted archive, if this control node has changed them. M(quorate.kubernetes.topology) fetches them.
+  - Changed CAs and keys are sent only after M(quorate.kubernetes.authorities) has compared them with a master.
   - The remote is that of the fact C(cluster_topology). No host is contacted.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
@@ -41,12 +42,6 @@ options:
       - The options of a backend of rclone, as in C(cluster_remote_settings).
     type: dict
     default: {}
-  state:
-    description:
-      - V(current) sends nothing. It fails if another run has sent its state since this one has fetched it.
-    type: str
-    choices: [current, sent]
-    default: sent
 """
 
 EXAMPLES = r"""

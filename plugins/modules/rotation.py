@@ -31,6 +31,11 @@ extends_documentation_fragment:
   - quorate.kubernetes._attributes.action
   - quorate.kubernetes._internal
 options:
+  allow_workspace:
+    description:
+      - Whether to change O(pki_directory) in the workspace of a CI job or of AWX, although the cluster has no remote.
+    type: bool
+    default: false
   accept_downtime:
     description:
       - With O(stage=add), go on although an earlier rotation can only be repaired by stopping etcd and all API servers. See RV(downtime).

@@ -51,6 +51,11 @@ options:
       - Whether to fail if the address of a master or of a member of etcd is not known yet.
     type: bool
     default: false
+  provisional:
+    description:
+      - Whether the run reads the records of the cluster next. It then computes the topology again if O(needs_addresses) is not met.
+    type: bool
+    default: false
   replaced:
     description:
       - Etcd members that will be replaced in this run, each with its spare. They are added to those in C(etcd_replaced.txt) next to the inventory.
@@ -270,6 +275,11 @@ topology:
       sample: [m1, m2, m3, w1, w2]
     directory:
       description: Folder on the control node for the CAs, the lock, the records and the kubeconfig of the cluster.
+      returned: success
+      type: str
+      sample: /home/ada/inventory
+    inventory_directory:
+      description: Folder of the inventory. It is also RV(topology.directory), unless C(cluster_state_directory) is set.
       returned: success
       type: str
       sample: /home/ada/inventory

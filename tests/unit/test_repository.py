@@ -115,6 +115,7 @@ CONTROL_NODE_PATHS = {
     "cluster_plan_approved",
     "cluster_plan_json",
     "cluster_plan_markdown",
+    "cluster_state_directory",
     "etcd_snapshot_destination",
     "monitoring_directory",
     "pki_admin_kubeconfig",

@@ -93,7 +93,8 @@ def test_worker_gets_no_secrets_of_other_hosts(
     assert {
         item
         for _name, item in changed_items(before, run_parallel(lambda name: managed_state(hosts[name]), other_hosts))
-        if "snapshots" not in item
+        # The backup and the history are recorded there.
+        if not any(part in item for part in ("snapshots", "/quorate/history/", "/quorate/records.json"))
     } == set()
 
 

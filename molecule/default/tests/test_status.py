@@ -25,8 +25,8 @@ def read_report(inventory: Path) -> dict[str, Any]:
 
 
 def test_healthy_cluster(inventory: Path, group_hosts: Callable[[str], list[str]]) -> None:
-    # Without a snapshot there is a warning.
-    assert_ok(run_playbook("backup", inventory=inventory))
+    # Without a backup that has the keys there is a warning.
+    assert_ok(run_playbook("backup", "--extra-vars=pki_archive_passphrase=a-passphrase-of-the-test", inventory=inventory))
     run = assert_unchanged(assert_ok(run_playbook("status", inventory=inventory)))
     assert "\nHEALTHY  " in run.output, run.last_lines
     assert most_modules() == 2

@@ -129,6 +129,13 @@ def test_denial_outlives_a_missing_record(
 ) -> None:
     outdated = inventories.link_inventory(inventory, tmp_path / "outdated", exclude=["expelled_hosts.txt"])
     for limit in ((), (f"--limit={compromised}",)):
+        assert "it was expelled on" in run_playbook("site", *limit, inventory=outdated).flat_output
+        (outdated / "expelled_hosts.txt").unlink()
+
+    # As in a cluster whose masters have no records yet.
+    for name in group_hosts("masters"):
+        run_command(hosts[name], "rm /var/lib/quorate/records.json")
+    for limit in ((), (f"--limit={compromised}",)):
         refused_run = run_playbook("site", *limit, inventory=outdated)
         assert refused_run.code != 0
         assert f"lacks their lines: {compromised} expelled at" in refused_run.flat_output.replace("\\n", " "), refused_run.last_lines

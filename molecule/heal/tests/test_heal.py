@@ -179,8 +179,19 @@ def test_replaced_host_does_not_rejoin(inventory: Path, hosts: Mapping[str, Host
     assert member_roles(etcdctl, "e1") == all_voters(["e1", "e3", "e4"])
 
 
-def test_missing_record_costs_no_member(inventory: Path, tmp_path: Path, etcdctl: Callable[..., str]) -> None:
+def test_missing_record_comes_from_the_cluster(inventory, tmp_path):
     outdated = link_inventory(inventory, tmp_path / "outdated", exclude=["etcd_replaced.txt"])
+    for playbook in ("heal", "site"):
+        assert_unchanged(assert_ok(run_playbook(playbook, inventory=outdated)))
+        assert "e2 replaced by e4" in (outdated / "etcd_replaced.txt").read_text(encoding="utf-8")
+        (outdated / "etcd_replaced.txt").unlink()
+
+
+def test_missing_record_costs_no_member(inventory: Path, tmp_path: Path, etcdctl: Callable[..., str], hosts: Mapping[str, Host]) -> None:
+    outdated = link_inventory(inventory, tmp_path / "outdated", exclude=["etcd_replaced.txt"])
+    # As in a cluster whose hosts have no records yet.
+    for host in hosts.values():
+        run_command(host, "rm -f /var/lib/quorate/records.json")
     reset = run_playbook("reset", "--limit=e4", "--extra-vars=reset_confirmed=true", inventory=outdated)
     assert "e4 is a healthy member of etcd, but not in the inventory" in reset.flat_output, reset.last_lines
     site = run_playbook("site", inventory=outdated)

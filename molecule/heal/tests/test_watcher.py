@@ -106,7 +106,9 @@ def test_rulebook_cancels_and_starts_replacements(inventory_with: Callable[..., 
         ) as rulebook,
     ):
         try:
-            wait_until("the removal of e2 from the record", lambda: "e2 replaced" not in record.read_text(encoding="utf-8"), within=180)
+            wait_until(
+                "the removal of e2 from the record", lambda: "e2 replaced by e3" not in record.read_text(encoding="utf-8"), within=180
+            )
             assert member_roles(etcdctl, "e1") == all_voters(["e1", "e2", "e4"])
             run_lab_command("kill", "e2")
             wait_until("the replacement of e2 by e3", lambda: member_roles(etcdctl, "e1") == all_voters(["e1", "e3", "e4"]), within=180)

@@ -128,7 +128,7 @@ def test_retries_and_progress_are_shown(installed: Run) -> None:
 def test_hosts_and_the_lock_file_have_the_whole_programs(
     hosts: Mapping[str, Host], inventory: Path, find_program: Callable[..., Path]
 ) -> None:
-    lock = {key: digest for digest, key in map(str.split, (inventory / "artifacts.lock.txt").read_text(encoding="utf-8").splitlines())}
+    lock = {key: digest for digest, key in map(str.split, (inventory / "artifacts.lock.txt").read_text(encoding="utf-8").splitlines()[1:])}
     found = set()
     for host in hosts.values():
         for digest, path in map(str.split, run_command(host, "cd /opt/quorate && sha256sum */*/*").splitlines()):
@@ -167,7 +167,7 @@ def test_files_without_known_digests_are_verified_with_published_checksums(site:
     )
     assert_unchanged(assert_ok(run))
     assert {f"GET {key}" for key in upstream.files} <= set(upstream.requests)
-    assert (tmp_path / "lock.txt").read_bytes() == (site.inventory / "artifacts.lock.txt").read_bytes()
+    assert (tmp_path / "lock.txt").read_bytes() == (site.inventory / "artifacts.lock.txt").read_bytes().partition(b"\n")[2]
 
 
 @pytest.mark.usefixtures("installed")

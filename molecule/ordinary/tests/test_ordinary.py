@@ -120,9 +120,14 @@ def test_site_finds_names_and_addresses(play, company, hosts, addresses):
     assert found == {node: addresses[name] for node, name in NODES.items()}
 
 
-def test_addresses_stay_without_the_record(play, company):
+def test_addresses_stay_without_the_record(play, company, hosts):
     recorded = (company / RECORD).read_text()
     (company / RECORD).unlink()
+    assert_unchanged(assert_ok(play("site", f"--limit={W1}")))
+    assert (company / RECORD).read_text() == recorded
+    (company / RECORD).unlink()
+    for host in hosts.values():
+        run_command(host, "rm -f /var/lib/quorate/records.json")
     for run in (play("site", f"--limit={W1}"), play("status")):
         assert run.code, run.last_lines
         assert RECORD in run.flat_output, run.last_lines

@@ -10,12 +10,17 @@ import re
 import shutil
 import signal
 import subprocess
+import tempfile
 from pathlib import Path
 
 import pytest
 
+from lab import paths
+from tests.cluster import control_node
 from tests.cluster.availability import assert_available
+from tests.cluster.environments import install_collection
 from tests.cluster.hosts import run_command, start_times
+from tests.cluster.inventory import link_inventory
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.playbook import Run, assert_ok, assert_unchanged, environment, kill_process_tree, playbook_command
 from tests.cluster.power import PowerSupply
@@ -69,8 +74,30 @@ class ControlNode:
     def run(self, name, *arguments, **variables) -> Run:
         return self.start(name, *arguments, **variables).result()
 
+    def job(self, name, *options, **variables) -> Run:
+        """Run a playbook with ansible-runner in a new folder, which has only the inventory and no ansible.cfg."""
+        folder = Path(tempfile.mkdtemp(dir=self.folder))
+        shutil.copytree(self.folder / "inventory/group_vars", folder / "inventory/group_vars")
+        shutil.copy(self.folder / "inventory/hosts.yml", folder / "inventory")
+        playbook = f"- import_playbook: quorate.kubernetes.{name}"
+        for path, text in {"project/job.yml": playbook, "env/cmdline": " ".join(options), "env/extravars": json.dumps(variables)}.items():
+            (folder / path).parent.mkdir(exist_ok=True)
+            (folder / path).write_text(text)
+        (folder / "empty.cfg").touch()
+        settings = {"ANSIBLE_CONFIG": str(folder / "empty.cfg"), "ANSIBLE_COLLECTIONS_PATH": str(install_collection(folder).parent)}
+        settings.update(ANSIBLE_NOCOLOR="1", CI_PROJECT_DIR=str(folder), HOME=os.environ["HOME"], PATH=os.environ["PATH"])
+        command = ["ansible-runner", "run", folder, "--playbook=job.yml", f"--inventory={folder}/inventory/hosts.yml"]
+        done = subprocess.run(command, env=settings, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+        return Run(done.returncode, done.stdout + done.stderr)
+
+    def use(self, remote):
+        (self.folder / "inventory/group_vars/all/remote.json").write_text(json.dumps(remote))
+        return self
+
     def crash(self):
         """End the run with its keepers, which have its command line."""
+        if not self.process:
+            return
         kill_process_tree(self.process.pid)
         for path in Path("/proc").glob("[0-9]*/cmdline"):
             with contextlib.suppress(OSError):
@@ -154,13 +181,47 @@ def test_claim_returns_after_a_reboot(anna, hosts):
     assert "changed reboot on " in assert_ok(anna.run("history", cluster_history_length=1)).output
 
 
-@pytest.fixture
-def bucket(tmp_path):
+def backup_findings(node):
+    assert_ok(node.run("status", status_wait=120))
+    report = json.loads(next((node.folder / "inventory").glob("*status/status.json")).read_text())
+    return [one["what"].partition(",")[0] for one in report["findings"] if one["category"] == "backups"]
+
+
+def test_timer_makes_backups_and_every_control_node_learns_of_them(anna, inventory, hosts, tmp_path):
+    assert "etcd-snapshot.timer" in run_command(hosts["m2"], "systemctl list-timers")
+    control_node.create(tmp_path, inventory=link_inventory(inventory, tmp_path / "inventory"), programs=[])
+    schedule = f"{control_node.VIRTUAL_ENVIRONMENT}/bin/ansible-playbook -i {control_node.INVENTORY} quorate.kubernetes.schedule_backup"
+    control_node.run_command(f"{schedule} --become && systemctl is-active quorate-backup.timer && systemctl start quorate-backup.service")
+    assert backup_findings(anna) == ["the last backup has no CAs and keys"]
+    control_node.run_command(f"echo 'pki_archive_passphrase: passphrase of the team' > {control_node.INVENTORY}/group_vars/all/keys.yml")
+    control_node.run_command("systemctl start quorate-backup.service")
+    assert backup_findings(anna) == []
+    assert "quorate-backup" not in control_node.run_command(f"{schedule} -e pki_backup_timer=false >&2 && ls /etc/systemd/system")
+    control_node.remove(tmp_path)
+
+
+def test_sftp_server_gets_keys_and_snapshot(anna, hosts, addresses):
+    run_command(hosts["m3"], "mkdir /srv/backups")
+    settings = {"type": "sftp", "host": addresses["m3"], "user": "root", "key_file": str(paths.cache().key)}
+    anna.use({"cluster_remote": "/srv/backups", "cluster_remote_settings": settings, "pki_archive_passphrase": "passphrase of the team"})
+    assert_ok(anna.run("backup"))
+    assert re.fullmatch(r"snapshots/\w+\.db\s+state/000001-\S+\.vault\s*", run_command(hosts["m3"], "cd /srv/backups && ls */*"))
+    run_command(hosts["m3"], "rm -r /srv/backups")
+
+
+@pytest.fixture(scope="module")
+def bucket(tmp_path_factory):
     """The variables for a bucket of a real S3 server."""
-    assert shutil.which("minio"), "This test needs the program minio, which conda-forge has as minio-server."
+    program = Path(shutil.which("minio") or paths.cache().lab / "minio/bin/minio")
+    if not program.exists():
+        assert shutil.which("micromamba"), "This test needs minio, or micromamba to install it."
+        subprocess.run(
+            ["micromamba", "create", "--yes", f"--prefix={program.parents[1]}", "--channel=conda-forge", "minio-server"], check=True
+        )
+    tmp_path = tmp_path_factory.mktemp("bucket")
     port, keys = free_port(), {"MINIO_ROOT_USER": "team", "MINIO_ROOT_PASSWORD": "key-of-the-bucket"}
     (tmp_path / "s3/backups").mkdir(parents=True)
-    command = ["minio", "server", "--quiet", f"--address=127.0.0.1:{port}", tmp_path / "s3"]
+    command = [program, "server", "--quiet", f"--address=127.0.0.1:{port}", tmp_path / "s3"]
     with subprocess.Popen(command, env={**os.environ, **keys, "MINIO_BROWSER": "off", "MINIO_UPDATE": "off"}) as server:
         try:
             wait_until("the S3 server", lambda: is_listening(port), within=60)
@@ -171,17 +232,33 @@ def bucket(tmp_path):
             server.kill()
 
 
+def test_jobs_in_empty_folders_plan_and_apply(anna, bucket, hosts, tmp_path):
+    assert "key-of-the-bucket" not in assert_ok(anna.use(bucket).run("backup", "-vvv")).output
+    assert_ok(anna.job("site", **FLAGS))
+    plan, flags = str(tmp_path / "plan.json"), {**FLAGS, "masters_scheduler_flags": {"v": 3}}
+    run = anna.job("site", "--check", cluster_plan_json=plan, cluster_plan_fail_on_drift=True, **flags)
+    assert (run.code, "Drift: a run would change m1, m2, m3" in run.output) == (2, True), run.last_lines
+    assert [(one["name"], one["hosts"]) for one in json.loads(Path(plan).read_text())["changes"]] == [("kube-scheduler", MASTERS)]
+    assert "no longer the approved one" in anna.job("site", cluster_plan_approved=plan).output
+    assert_ok(anna.job("site", cluster_plan_approved=plan, awx_user_name="carla", **flags))
+    assert claimed(hosts) == []
+    assert_ok(anna.job("site", "--check", cluster_plan_fail_on_drift=True, **flags))
+    assert "job.yml, by carla" in assert_ok(anna.job("history")).output
+
+
+def test_stale_keys_do_not_undo_a_stage_of_a_rotation(anna, bert, bucket):
+    assert_ok(anna.use(bucket).job("rotate_keys", rotate_only="encryption", rotate_until="add"))
+    run = bert.run("site")
+    assert "the rotation of encryption is at the stage add" in run.flat_output, run.last_lines
+    assert_ok(bert.job("rotate_keys", rotate_only="encryption", **bucket))
+
+
 def test_cluster_comes_back_from_the_bucket(anna, bert, api, bucket):
     secret = {"metadata": {"name": "survivor"}, "stringData": {"word": "kept"}}
     assert api.request(SECRETS, method="POST", body=secret).status == 201
-    (anna.folder / "inventory/group_vars/all/remote.json").write_text(json.dumps(bucket))
-    assert "key-of-the-bucket" not in assert_ok(anna.run("backup", "-vvv")).output
-    for path in (bert.folder / "inventory").iterdir():
-        if path.name not in ("hosts.yml", "group_vars"):
-            shutil.rmtree(path) if path.is_dir() else path.unlink()
-    (bert.folder / "inventory/group_vars/all/remote.json").write_text(json.dumps(bucket))
+    assert_ok(anna.use(bucket).job("backup"))
     for name in MASTERS:
         run_lab_command("replace", name)
-    assert_ok(bert.run("restore", restore_snapshot="latest", restore_confirmed="kubernetes"))
+    assert_ok(bert.use(bucket).job("restore", restore_snapshot="latest", restore_confirmed="kubernetes"))
     assert base64.b64decode(api.request(f"{SECRETS}/survivor").data["data"]["word"]) == b"kept"
-    assert "no snapshot" not in assert_ok(bert.run("status", status_wait=120)).output
+    assert "no backup" not in assert_ok(bert.job("status", status_wait=120)).output

@@ -23,6 +23,8 @@ FAMILIES = ("iptables", "ip6tables")
 RECORDS = (
     "components",
     "history",
+    "records.json",
+    "records.json.new",
     "artifacts.json",
     "artifact_digests.json",
     "certificates.json",

@@ -146,7 +146,7 @@ class Definition:
             "ansible_facts": {_observation.FACT: traits["observation"]},
             "ansible_search_path": task_vars["ansible_search_path"],
             "cluster_topology": plain({**topology, "hosts": {**hosts, NAME: {**traits["host"], "name": NAME, "address": ADDRESS}}}),
-            "inventory_dir": topology["directory"],
+            "inventory_dir": topology["inventory_directory"],
             "inventory_hostname": NAME,
             "role_path": str(_templates.ROLES / "artifacts"),
         }

@@ -22,6 +22,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import p
 # Each version of Ansible has another kind of value for omit. This one is the same in all.
 OMIT = "__quorate_omit__"
 
+STATE_DIRECTORY = "((cluster_state_directory | ansible.builtin.expanduser) if cluster_state_directory else inventory_dir)"
+
 
 class ExpressionError(Exception):
     """An expression cannot be evaluated."""
@@ -75,7 +77,7 @@ def _trusted(value: Any) -> Any:
     if isinstance(value, list):
         return [_trusted(item) for item in value]
     # The topology does not exist yet, but its folder is known.
-    return _ansible.trusted(value.replace("cluster_topology.directory", "inventory_dir")) if isinstance(value, str) else value
+    return _ansible.trusted(value.replace("cluster_topology.directory", STATE_DIRECTORY)) if isinstance(value, str) else value
 
 
 def is_plain(value: Any) -> bool:

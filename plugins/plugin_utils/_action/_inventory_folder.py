@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import os
+import shlex
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -13,9 +14,13 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _expressions, _setting_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
 
 # What runs leave in the folder of a cluster.
 STATE = ("pki", "admin.kubeconfig", "artifacts.lock.txt", "etcd_replaced.txt", "expelled_hosts.txt", "node_addresses.txt", ".quorate-run")
+
+VARIABLE = "cluster_state_directory"
+OWN_PLACES = {"pki": "pki_directory", _revision.PINS: "artifacts_lock_file"}
 
 ONE_EACH = "Give each cluster an inventory folder of its own, and name only this folder with -i"
 
@@ -55,13 +60,38 @@ def find(folders: Mapping[str, str], *, groups: Mapping[str, Sequence[str]], sou
 
 
 def from_settings(settings: _setting_checks.Settings) -> tuple[str, list[Problem]]:
-    """The folder of a cluster whose hosts come from no file: the one that has C(pki_directory)."""
-    chosen = os.path.expanduser(next(iter(settings.values.values()), {}).get("pki_directory") or "")
+    """The folder of a cluster whose hosts come from no file: C(cluster_state_directory), or the one that has C(pki_directory)."""
+    if state := _chosen(settings, VARIABLE):
+        return state, []
+    chosen = _chosen(settings, "pki_directory")
     if not settings.values or os.path.isabs(chosen):
         return os.path.dirname(os.path.normpath(chosen)), []
     what = "no host comes from an inventory file, so there is no folder for the CAs, the records and the kubeconfig of the cluster"
     remedy = "Set pki_directory to an absolute path, such as /srv/cluster/pki. The other files are kept beside it"
     return "", [Problem(place="all hosts", what=what, remedy=remedy)]
+
+
+def of_state(settings: _setting_checks.Settings, *, folder: str) -> tuple[str, list[Problem]]:
+    """The folder for all that runs write. C(folder) is that of the inventory."""
+    chosen = _chosen(settings, VARIABLE)
+    if not chosen:
+        return folder, []
+    if not (os.path.isabs(chosen) and os.path.isdir(chosen)):
+        what = f"{VARIABLE} is {chosen}, which is not the absolute path of a folder"
+        return folder, [Problem(place="all hosts", what=what, remedy="Correct it, or create or mount this folder")]
+    names = [name for name in ("pki", *_revision.SUBJECTS) if not _chosen(settings, OWN_PLACES.get(name, ""))]
+    left = [name for name in names if Path(folder, name).exists() and not os.path.samefile(folder, chosen)]
+    if left:
+        what = f"{VARIABLE} is {chosen}, but {folder} still has {', '.join(left)}, which no run would read"
+        both = [name for name in left if Path(chosen, name).exists()]
+        move = f"Move them: {shlex.join(['mv', *(os.path.join(folder, name) for name in left), chosen])}"
+        remedy = f"Both folders have {', '.join(both)}. Keep what is right in {chosen}, and move the rest away" if both else move
+        return folder, [Problem(place="all hosts", what=what, remedy=remedy)]
+    return os.path.normpath(chosen), []
+
+
+def _chosen(settings: _setting_checks.Settings, variable: str) -> str:
+    return os.path.expanduser(str(next(iter(settings.values.values()), {}).get(variable) or ""))
 
 
 def authority_problems(settings: _setting_checks.Settings, *, folder: str) -> list[Problem]:

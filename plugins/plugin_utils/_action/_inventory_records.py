@@ -8,13 +8,13 @@ from __future__ import annotations
 import dataclasses
 import time
 from collections.abc import Iterable, Mapping
-from pathlib import Path
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _expulsion, _record, _replacement
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files
 
 # Time of a replacement that will be made in this run.
 IN_THIS_RUN = "now"
@@ -23,7 +23,7 @@ IN_THIS_RUN = "now"
 def with_replacements(inventory: Inventory, *, folder: str, further: Mapping[str, str]) -> tuple[Inventory, list[Problem]]:
     """Add the recorded replacements of etcd members to the inventory, and those of this run."""
     try:
-        recorded = _replacement.parse(_text(folder, _replacement.FILE))
+        recorded = _replacement.parse(_files.read(folder, _replacement.FILE))
     except (_local.LocalError, _record.RecordError) as error:
         reason = Problem(
             place="all hosts", what=str(error), remedy=f"Correct the file, or restore the one that the playbook heal wrote: {folder}"
@@ -38,7 +38,7 @@ def forget_replacements(inventory: Inventory, *, folder: str) -> None:
     recorded = [one for one in inventory.replacements if one.time != IN_THIS_RUN]
     left = _replacement.remaining(members=inventory.named_members, replacements=recorded)
     if left != recorded:
-        _local.write_private(str(Path(folder, _replacement.FILE)), _replacement.render(left).encode())
+        _files.write(folder, _replacement.FILE, _replacement.render(left, settled=[one for one in recorded if one not in left]))
 
 
 def with_expulsions(inventory: Inventory, *, folder: str, further: Iterable[str]) -> tuple[Inventory, list[Problem]]:
@@ -67,37 +67,36 @@ def forget_expulsions(*, folder: str) -> None:
     recorded = expulsions(folder)
     left = _expulsion.needed(recorded, now=time.time())
     if left != recorded:
-        _local.write_private(str(Path(folder, _expulsion.FILE)), _expulsion.render(left).encode())
+        _files.write(folder, _expulsion.FILE, _expulsion.render(left))
 
 
 def expulsions(folder: str) -> list[_expulsion.Expulsion]:
     """All lines of the record of expelled hosts, also expired ones."""
-    return _expulsion.parse(_text(folder, _expulsion.FILE))
+    return _expulsion.parse(_files.read(folder, _expulsion.FILE))
 
 
 def add_expulsions(new: Iterable[_expulsion.Expulsion], *, folder: str) -> None:
     """Append lines to the record of expelled hosts. The comments of the user stay."""
-    lines = [*_text(folder, _expulsion.FILE).splitlines(), *map(str, new)]
-    _local.write_private(str(Path(folder, _expulsion.FILE)), "".join(f"{line}\n" for line in lines).encode())
+    lines = [*_files.read(folder, _expulsion.FILE).splitlines(), *map(str, new)]
+    _files.write(folder, _expulsion.FILE, "".join(f"{line}\n" for line in lines))
 
 
 def with_addresses(inventory: Inventory, *, folder: str, further: Mapping[str, str]) -> tuple[Inventory, list[Problem]]:
     """Add the recorded addresses to the inventory, and those that this run has found."""
     try:
-        recorded = _addresses.parse(_text(folder, _addresses.FILE))
+        recorded = _addresses.parse(_files.read(folder, _addresses.FILE))
     except (_local.LocalError, _record.RecordError) as error:
         return inventory, [Problem(place="all hosts", what=str(error), remedy=f"Correct the file, or delete it and run site: {folder}")]
     return dataclasses.replace(inventory, found_addresses={**recorded, **further}), []
 
 
 def record_addresses(inventory: Inventory, *, folder: str) -> None:
-    """Write the found addresses, without those of hosts that have left the inventory or got a node_address."""
-    hosts = {*inventory.hosts, *inventory.leaving}
-    left = {host: one for host, one in inventory.found_addresses.items() if host in hosts and not inventory.of(host, "node_address", "")}
-    if left != _addresses.parse(_text(folder, _addresses.FILE)):
-        _local.write_private(str(Path(folder, _addresses.FILE)), _addresses.render(left).encode())
+    """Write the found addresses, without those of hosts that have got a node_address.
 
-
-def _text(folder: str, name: str) -> str:
-    """Content of a record next to the inventory. Empty if it does not exist."""
-    return ((_local.read(str(Path(folder, name))) if folder else None) or b"").decode("utf-8", "replace")
+    A host that the inventory lacks keeps its line until another one has its address, because this may be an outdated copy of the inventory.
+    """
+    hosts, found = {*inventory.hosts, *inventory.leaving}, inventory.found_addresses
+    taken = {inventory.address(host) for host in hosts} if found.keys() - hosts else set()
+    left = {host: one for host, one in found.items() if (not inventory.of(host, "node_address", "") if host in hosts else one not in taken)}
+    if left != _addresses.parse(_files.read(folder, _addresses.FILE)):
+        _files.write(folder, _addresses.FILE, _addresses.render(left))

@@ -70,7 +70,7 @@ class Definition:
 
     def _variables(self, settings: Mapping[str, Any]) -> dict[str, Any]:
         """The variables of a worker whose own values are marks."""
-        own = {**settings, "inventory_hostname": HOST, "inventory_dir": self._topology["directory"]}
+        own = {**settings, "inventory_hostname": HOST, "inventory_dir": self._topology["inventory_directory"]}
         given = _pool_settings.evaluator(self._action._templar, self._task_vars, own)
         runtime, logs = (given.for_roles(name) for name in ("container_runtime_name", "node_logs"))
         host = {"name": _model.NAME_MARK, "address": _model.ADDRESS_MARK, "zone": "", "region": "", "labels": {}, "taints": []}

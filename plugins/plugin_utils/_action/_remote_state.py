@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import os
 from pathlib import Path
 from typing import Any
 
@@ -33,19 +32,18 @@ def fetch(read: _inventory_reader.Read, *, folder: str) -> tuple[dict[str, Any],
     passphrase = inventory.of(masters[0], "pki_archive_passphrase", inventory.of(masters[0], "pki_passphrase", ""))
     remote = _client.Remote(path, inventory.setting("cluster_remote_settings"))
     owner = {"name": inventory.setting("cluster_name"), "masters": [inventory.connections.get(name) or name for name in masters]}
-    state = _state.State(Path(folder), Path(os.path.abspath(os.path.expanduser(store.directory))), remote, passphrase, owner)
+    state = _state.State(Path(folder), Path(store.directory), remote, passphrase, owner, inventory.setting("cluster_remote_take_over"))
     found = {"path": path, "owner": owner, "snapshot": "", "problem": ""}
     try:
         if not passphrase:
             raise _client.RemoteError(_state.NO_PASSPHRASE)
         try:
-            names = remote.names()
-        except _client.RemoteError as error:
+            names, warnings = state.names(), state.fetch()
+        except _client.Unavailable as error:
             # A cluster has to be repaired also while its remote is down. Its hosts show whether the CAs are outdated.
             if not state.is_known():
                 raise
             return {**found, "problem": str(error)}, [f"{error} The run goes on with the CAs and records in {folder}."], []
-        warnings = state.fetch(_state.newest(names), take_over=inventory.setting("cluster_remote_take_over"))
     except (_client.RemoteError, _local.LocalError, OSError) as error:
         remedy = "Correct this and run again, or leave the remote out of one run with -e cluster_remote="
         return {}, [], [Problem(place="cluster_remote", what=str(error).rstrip("."), remedy=remedy)]

@@ -29,7 +29,7 @@ def with_scale(inventory: Inventory, store: _authority.AuthorityStore | None) ->
         remedy = f"Restore it from a backup. Or delete it, and set {VARIABLE} and cluster_events_store to what the cluster has"
         return inventory, [Problem(place=store.directory, what=str(error).rstrip("."), remedy=remedy)]
     is_new = not os.path.exists(store.path(_authority.SIGNING_KEY))
-    scale = dataclasses.replace(recorded, events_by_size=recorded.events_by_size or is_new)
+    scale = dataclasses.replace(recorded, events_by_size=recorded.events_by_size or is_new, snapshots=recorded.snapshots or is_new)
     inventory = dataclasses.replace(inventory, scale=scale, is_new=is_new)
     if recorded.pod_network:
         return _with_network(inventory, recorded.pod_network), []

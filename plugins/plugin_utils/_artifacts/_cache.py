@@ -23,6 +23,7 @@ from typing import IO, Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
 
 BLOCK = 1 << 20
 
@@ -204,11 +205,7 @@ class LockFile:
         self._cache = cache
 
     def read(self) -> dict[str, str]:
-        try:
-            with open(self.path, encoding="utf-8") as file:
-                return _pins.parse_lock(file.read(), self.path)
-        except FileNotFoundError:
-            return {}
+        return _pins.parse_lock(self._text(), self.path)
 
     def add(self, additions: Mapping[str, str]) -> None:
         """Pin new files. Another process may have pinned them in the meantime."""
@@ -220,4 +217,11 @@ class LockFile:
                 if known.get(key, digest) != digest:
                     raise _plan.ArtifactError(_pins.lock_pin(known[key], self.path).mismatch(key, found=digest, where="the source"))
             if additions.keys() - known.keys():
-                write_text(self.path, _pins.lock_text({**known, **additions}), mode=0o644)
+                write_text(self.path, _record.with_comments(_pins.lock_text({**known, **additions}), of=self._text()), mode=0o644)
+
+    def _text(self) -> str:
+        try:
+            with open(self.path, encoding="utf-8") as file:
+                return file.read()
+        except FileNotFoundError:
+            return ""

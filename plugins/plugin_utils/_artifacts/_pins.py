@@ -162,6 +162,8 @@ def parse_lock(text: str, path: str) -> dict[str, str]:
     """Parse a lock file, which has the format of sha256sum. Returns the digests by key."""
     lock: dict[str, str] = {}
     for number, line in enumerate(text.splitlines(), 1):
+        if line.startswith("#"):
+            continue
         digest, _space, key = line.strip().partition("  ")
         if line.strip() and (not _SHA256.match(digest) or not key or lock.get(key, digest) != digest):
             raise ArtifactError(

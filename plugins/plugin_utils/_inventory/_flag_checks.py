@@ -125,7 +125,9 @@ def _hidden(host: _Host, roles: tuple[str, ...]) -> Findings:
         value = host.given(variable)
         if not value or not variable.startswith(roles) or host.value(template) != host.inventory.host_defaults.get(template):
             continue
-        if variable == "etcd_snapshot_directory" and not host.given("etcd_snapshot_schedule"):
+        if variable == "etcd_snapshot_directory" and not host.inventory.of(
+            host.name, "etcd_snapshot_schedule", host.inventory.scale.snapshots
+        ):
             continue
         paths = (
             {f"{name} in {variable}": path for name, path in host.flags(variable).items() if READS_FILE.fullmatch(name)}

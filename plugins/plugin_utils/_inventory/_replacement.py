@@ -21,6 +21,8 @@ HEADING = (
     "# Members of etcd that the playbook heal replaced by spares: member, spare, time. The playbooks read this file, so keep it with the inventory.\n"
     "# A line has no effect once the spare is in the group etcd of the inventory, and the member is not.\n"
 )
+SETTLED = "# The inventory has it: "
+"""Begins the line of a replacement that has no effect any more. Control nodes with an older inventory then keep theirs."""
 LINE = re.compile(r"(\S+) replaced by (\S+) at (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)")
 
 
@@ -57,8 +59,15 @@ def parse(text: str) -> list[Replacement]:
     return [Replacement(*groups) for groups in _record.parse(text, LINE, file=FILE, example=example)]
 
 
-def render(replacements: Iterable[Replacement]) -> str:
-    return HEADING + "".join(f"{one}\n" for one in replacements)
+def render(replacements: Iterable[Replacement], *, settled: Iterable[Replacement] = ()) -> str:
+    return HEADING + "".join(f"{SETTLED}{one}\n" for one in settled) + "".join(f"{one}\n" for one in replacements)
+
+
+def settled(text: str) -> list[str]:
+    """The settled replacements of a record, without those whose member has come back as a spare."""
+    found = [Replacement(*match.groups()) for line in text.splitlines() if (match := LINE.fullmatch(line.removeprefix(SETTLED)))]
+    back = {one for one in found if any(later.spare == one.member and later.time > one.time for later in found)}
+    return [str(one) for one in found if one not in back and f"{SETTLED}{one}" in text]
 
 
 def effective(*, members: Iterable[str], spares: Iterable[str], replacements: Iterable[Replacement]) -> Effective:

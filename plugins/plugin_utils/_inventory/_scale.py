@@ -30,12 +30,14 @@ class Scale:
         without_pools: likewise, for the nodes of the inventory alone.
         pod_network: the default of cluster_pod_network that the cluster was built with; empty for that of the role.
         events_by_size: whether the size decides where Events are stored. Older clusters may lack the ports, disk or memory for a second etcd.
+        snapshots: whether members save daily snapshots by default. Older clusters may lack the space.
     """
 
     size: int = _size_table.SIZES[0]
     without_pools: int = _size_table.SIZES[0]
     pod_network: str = ""
     events_by_size: bool = False
+    snapshots: bool = False
 
 
 def grown(former: Scale, *, nodes: int, in_pools: int, chosen: int) -> Scale:
@@ -49,10 +51,11 @@ def parse(content: bytes | None) -> Scale:
         return Scale()
     try:
         values = json.loads(content)
-        found = Scale(values["size"], values["without_pools"], values["pod_network"], values.get("events_by_size") is True)
+        choices = {name: values.get(name) is True for name in ("events_by_size", "snapshots")}
+        found = Scale(values["size"], values["without_pools"], values["pod_network"], **choices)
         if {found.size, found.without_pools} <= set(_size_table.SIZES) and (found.pod_network == "" or network(found.pod_network)):
             return found
-    except (KeyError, TypeError, ValueError):
+    except (AttributeError, KeyError, TypeError, ValueError):
         pass
     raise RecordError(f"{FILE} is damaged")
 
@@ -68,4 +71,5 @@ def steps(former: Scale, now: Scale) -> list[str]:
         *([f"record the pod network {now.pod_network} in {FILE}"] if now.pod_network != former.pod_network else []),
         *([f"record in {FILE} that the settings are those for up to {now.size} nodes"] if sizes else []),
         *([f"record in {FILE} that the size decides where Events are stored"] if now.events_by_size != former.events_by_size else []),
+        *([f"record in {FILE} that members save daily snapshots by default"] if now.snapshots != former.snapshots else []),
     ]

@@ -164,6 +164,8 @@ RULES: Mapping[str, Rule] = {
     "pki_archive_keep": _KEPT,
     "pki_archive_passphrase": _PASSPHRASE,
     "pki_authority_days": _numbers("a number of days", _pki_model.SHORTEST_AUTHORITY_DAYS, _pki_model.LONGEST_DAYS),
+    "pki_backup_schedule": Rule("a time as OnCalendar of systemd takes it, such as daily,", is_calendar),
+    "pki_backup_unit": _texts("a name of a unit, such as quorate-backup,", _UNIT),
     "pki_certificate_days": _DAYS,
     "pki_passphrase": _PASSPHRASE,
     "pki_renew": Rule(f"{_pki_model.ALL}, or one or more of {', '.join(_pki_model.COMPONENTS)}", _are_renewable),

@@ -14,25 +14,41 @@ import hashlib
 import json
 import shlex
 from collections.abc import Mapping, Sequence
-from typing import Any
+from typing import Any, Literal
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
 from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _history_files
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 
 DIRECTORY = "/run/quorate-lock"
+RECORDS = _files.STATE_DIRECTORY + "/records.json"
 
 RENEWAL_SECONDS = 10
 TRUSTED_SECONDS = 30
 """A run relies on a claim for this long. The rest of its life is for a restart that has just been allowed."""
 LIFE_SECONDS = 60
 
+SAVED = "saved"
+
+Verb = Literal["read", "take", "renew", "release"]
+"""The first two return the document with the records. C(read) claims nothing."""
+
 # The lines of a claim: the uptime at its last renewal, its holder, and a digest of each of its workers or "*".
 _SCRIPT = """
+save() {
+    [ -n "$1" ] && [ -d "${history%/*}/components" ] && mkdir -p "${2%/*}" &&
+        printf '%s\\n' "$1" >"$2.new" && sync "$2.new" && mv "$2.new" "$2"
+}
+show() {
+    [ ! -e "$records" ] || printf 'records %s\\n' "$(head -c 9000000 "$records")"
+}
 claim() {
-    exec 9<"${claims%/*}" && flock -w 10 9 || exit 1
-    if [ -n "$record" ] && [ -d "${history%/*}/components" ]; then
-        mkdir -p "$history" && printf '%s\\n' "$record" >"$history/.$run" && mv "$history/.$run" "$history/$run.json"
+    if [ "$verb" = read ]; then
+        show && echo claim granted
+        return
     fi
+    exec 9<"${claims%/*}" && flock -w 10 9 || exit 1
+    save "$record" "$history/$run.json"
     if [ "$verb" = release ]; then
         rm -f "$claims/$run"
         rmdir "$claims" 2>/dev/null
@@ -53,6 +69,8 @@ claim() {
             return
         fi
     done
+    [ "$verb" = renew ] || show
+    save "$document" "$records" && echo records saved
     mkdir -p "$claims" && printf '%s\\n' "$now" "$holder" "$hosts" >"$claims/.$run" && mv "$claims/.$run" "$claims/$run" && echo claim granted
 }
 umask 077
@@ -83,19 +101,23 @@ class Answer:
         cause: why the claim is not granted; empty if it is.
         holder: the other run, if that is the cause.
         renewed: changes whenever the other run renews its claim.
+        records: the document that the host has, or SAVED; empty if it has none.
     """
 
     cause: str = ""
     holder: str = ""
     renewed: str = ""
+    records: str = ""
 
 
-def script(claim: Claim, *, release: bool = False, record: Mapping[str, Any] | None = None) -> bytes:
-    """The input for C(sh) that takes, renews or releases a claim. It also stores the record of the run, if the host belongs to a cluster."""
+def script(claim: Claim, verb: Verb = "take", *, record: Mapping[str, Any] | None = None, document: str = "") -> bytes:
+    """The input for C(sh). It also stores the record of the run and the document with the records of the cluster, if the host belongs to one."""
     values = {
-        "verb": "release" if release else "take",
+        "verb": verb,
         "claims": DIRECTORY,
         "history": _history_files.DIRECTORY,
+        "records": RECORDS,
+        "document": document,
         "life": str(LIFE_SECONDS),
         "run": claim.run,
         "holder": json.dumps(claim.holder),
@@ -114,7 +136,7 @@ def answer(output: str, errors: str) -> Answer:
     """Parse what the script has printed. A login shell may have printed other lines before."""
     words = next((line for line in reversed(output.splitlines()) if line.startswith("claim ")), "").split(maxsplit=3)[1:]
     if words == ["granted"]:
-        return Answer()
+        return Answer(records=next((line[len("records ") :] for line in output.splitlines() if line.startswith("records ")), ""))
     if words[:1] != ["held"]:
         return Answer(cause=one_line(errors) or "it gave no answer")
     _held, renewed, text, *_padding = [*words, "", ""]

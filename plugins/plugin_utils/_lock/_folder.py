@@ -55,6 +55,25 @@ class Folder:
             # Appending is atomic, so no lock is needed.
             file.write(json.dumps(event).encode() + b"\n")
 
+    def offer(self, document: str, *, replaces_foreign: bool) -> None:
+        """Have the keepers send the records of the cluster."""
+        self._write("offer", {"document": document, "replaces_foreign": replaces_foreign})
+
+    def offered(self) -> dict[str, Any]:
+        return self._read("offer")
+
+    def offer_time(self) -> int:
+        """Changes with each offer."""
+        with contextlib.suppress(FileNotFoundError):
+            return (self.path / "offer").stat().st_mtime_ns
+        return 0
+
+    def saw_offer(self, host: str, offer_time: int) -> None:
+        self._write(f"{_claim.digest(host)}.saw", {"time": offer_time})
+
+    def has_seen_offer(self, host: str) -> bool:
+        return self._read(f"{_claim.digest(host)}.saw").get("time") == self.offer_time()
+
     def answered(self, host: str, answer: _claim.Answer, *, asked: float) -> None:
         """Keep the answer of a host. A lost connection does not end an earlier grant, but another holder does."""
         name = _claim.digest(host)

@@ -3,6 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the keeper, a process of the control node that renews one claim while its run lives, and then releases it.
 
+It also brings the records of the cluster to its host.
 It is forked from the task that has taken the claim, so it reaches the host with the connection and the privileges of the inventory.
 """
 
@@ -17,8 +18,7 @@ import time
 from collections.abc import Callable
 from typing import IO
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_lock
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _folder, _history
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _folder, _history, _run_lock
 
 POLL_SECONDS = 0.05
 PROCESS_POLL_SECONDS = 0.5
@@ -30,8 +30,10 @@ Ask = Callable[[bytes], _claim.Answer]
 class Keeper:
     """Keeps the claim on one host."""
 
-    def __init__(self, claim: _claim.Claim, *, host: str, folder: _folder.Folder, ask: Ask) -> None:
+    def __init__(self, claim: _claim.Claim, *, host: str, folder: _folder.Folder, ask: Ask, records: str | None) -> None:
+        """C(records) is the document that the host has. It is None if the keys of this run have not signed it."""
         self._claim, self._host, self._folder, self._ask = claim, host, folder, ask
+        self._records, self._offer_time = records, 0
         self._terminated = False
 
     def start(self, *, process: int) -> None:
@@ -62,16 +64,30 @@ class Keeper:
 
     def _keep(self, events: IO[bytes], *, runs: Callable[[], bool]) -> None:
         while self._sleep(events, runs=runs):
-            asked = time.time()
-            answer = self._ask(_claim.script(self._claim, record=self._record(events, over=False)))
+            asked, document = time.time(), self._new_document()
+            answer = self._ask(_claim.script(self._claim, "renew", record=self._record(events, over=False), document=document))
+            if answer.records == _claim.SAVED:
+                self._records = document
             with contextlib.suppress(OSError):  # the run may have ended meanwhile
                 self._folder.answered(self._host, answer, asked=asked)
-        self._ask(_claim.script(self._claim, release=True, record=self._record(events, over=True)))
+                self._folder.saw_offer(self._host, self._offer_time)
+        self._ask(_claim.script(self._claim, "release", record=self._record(events, over=True)))
+
+    def _new_document(self) -> str:
+        """What the run offers, unless the host has it already."""
+        self._offer_time, offer = self._folder.offer_time(), self._folder.offered()
+        is_new = offer and offer["document"] != self._records and (self._records is not None or offer["replaces_foreign"])
+        return str(offer["document"]) if is_new else ""
 
     def _sleep(self, events: IO[bytes], *, runs: Callable[[], bool]) -> bool:
-        """Wait for the next renewal. Returns False as soon as the run is over."""
+        """Wait for the next renewal, or for new records. Returns False as soon as the run is over."""
         began = looked = time.monotonic()
         while not self._terminated and os.fstat(events.fileno()).st_nlink and self._folder.events.exists():
+            if self._folder.offer_time() != self._offer_time:
+                if self._new_document():
+                    return True
+                with contextlib.suppress(OSError):
+                    self._folder.saw_offer(self._host, self._offer_time)
             if time.monotonic() - looked >= PROCESS_POLL_SECONDS:
                 looked = time.monotonic()
                 if not runs():

@@ -50,6 +50,18 @@ def refuse(store: _authority.AuthorityStore, masters: Mapping[str, Observation])
         )
 
 
+def refuse_earlier_stage(store: _authority.AuthorityStore, recorded: Mapping[str, Mapping[str, str]], *, record: str) -> None:
+    """Fail if the cluster has recorded a stage of a rotation that the directory has not reached. Hosts may not show it yet."""
+    own = _rotation.progress(store) if recorded else {}
+    for name, one in recorded.items():
+        only_added = one["stage"] != _rotation.ADD and own.get(name) == {**one, "stage": _rotation.ADD}
+        if only_added or one["new"] not in _rotation.identities(store, name):
+            raise _authority.AuthorityError(
+                f"Nothing was changed. {store.directory} is older than the cluster: the rotation of {name} is at the stage {one['stage']}. "
+                f"Bring back the folder as that rotation has left it. If it is lost, delete {record} on all masters and members of etcd."
+            )
+
+
 def _newer_signing_keys(store: _authority.AuthorityStore, masters: Iterable[Observation]) -> set[str]:
     """Digests of the keys on masters with which the directory has never signed. The former key is read only if needed, because it may be damaged."""
     found = set(filter(None, map(_signing_key, masters))) if store.read(_authority.SIGNING_KEY) else set()

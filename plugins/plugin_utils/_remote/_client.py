@@ -34,6 +34,10 @@ class RemoteError(Exception):
     """The remote cannot be used. The message says why."""
 
 
+class Unavailable(RemoteError):
+    """The remote is down, or not mounted."""
+
+
 @dataclasses.dataclass(frozen=True)
 class Remote:
     """A folder that rclone reaches.
@@ -88,19 +92,21 @@ class Remote:
     def _run(self, verb: str, *words: str) -> bytes:
         # In the environment, because every user of the machine can read arguments.
         settings = {f"RCLONE_CONFIG_QUORATE_{name.upper().replace('-', '_')}": scalar(value) for name, value in self.settings.items()}
+        environment = {**os.environ, **settings}
+        # With this variable, rclone 1.60 of Debian 12 fails for every bucket.
+        if (bundle := environment.pop("AWS_CA_BUNDLE", "")) and self.settings.get("type", "s3") == "s3":
+            environment.setdefault("RCLONE_CA_CERT", bundle)
         command = ["rclone", verb, "--quiet", "--ask-password=false", *LIMITS, *words]
         try:
-            done = subprocess.run(
-                command, env={**os.environ, **settings}, stdin=subprocess.DEVNULL, capture_output=True, check=False, umask=UMASK
-            )
+            done = subprocess.run(command, env=environment, stdin=subprocess.DEVNULL, capture_output=True, check=False, umask=UMASK)
         except FileNotFoundError:
-            raise RemoteError(
+            raise Unavailable(
                 "cluster_remote needs the program rclone on the control node. Install it, as with 'apt install rclone'."
             ) from None
         if done.returncode == NO_FOLDER and verb == "lsf":
-            raise RemoteError(f"The bucket or folder {self.path} does not exist. Create or mount it, or correct cluster_remote.")
+            raise Unavailable(f"The bucket or folder {self.path} does not exist. Create or mount it, or correct cluster_remote.")
         if done.returncode:
-            raise RemoteError(f"'rclone {verb}' has failed for {self.path}: {self._cause(done.stderr.decode('utf-8', 'replace'))}.")
+            raise Unavailable(f"'rclone {verb}' has failed for {self.path}: {self._cause(done.stderr.decode('utf-8', 'replace'))}.")
         return done.stdout
 
     def _cause(self, errors: str) -> str:

@@ -15,15 +15,17 @@ import os
 import re
 import secrets
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files as _records
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import RemoteError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._state_plan import PINS, PKI, RECORDS, Files
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._state_plan import PARTS, PKI, Files
 
 NAME = re.compile(r"state/(\d{6})-\d{8}T\d{6}Z-[0-9a-f]+\.vault")
 OWNER = ".remote-owner.json"
@@ -31,10 +33,6 @@ OWNER = ".remote-owner.json"
 BASE = ".quorate-remote.json"
 
 NO_PASSPHRASE = "cluster_remote needs pki_archive_passphrase or pki_passphrase in every run, because the CAs and keys are encrypted there."
-
-
-def newest(names: Sequence[str]) -> str:
-    return max(filter(NAME.fullmatch, names), default="")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -47,6 +45,7 @@ class State:
         remote: where the state is kept.
         passphrase: encrypts it there.
         owner: C(name) and C(masters) of the cluster of this run.
+        take_over: whether the remote may have another owner, or may have lost archives.
     """
 
     folder: Path
@@ -54,6 +53,7 @@ class State:
     remote: _client.Remote
     passphrase: str = dataclasses.field(repr=False)
     owner: Mapping[str, Any]
+    take_over: bool = False
 
     def is_known(self) -> bool:
         """Whether this folder has CAs, and has been compared with this remote before."""
@@ -62,48 +62,65 @@ class State:
     def changed(self) -> list[str]:
         """The parts that the remote does not have like this. OWNER is one of them."""
         local, base = _state_plan.digests(self._files()), self._base()
-        parts = [name for name in (PKI, *RECORDS) if local.get(name) != base.get("digests", {}).get(name)]
+        parts = [name for name in PARTS if local.get(name) != base.get("digests", {}).get(name)]
         return [*parts, *([OWNER] if base.get("owner") != self.owner else [])] if PKI in local else []
 
-    def fetch(self, name: str, *, take_over: bool) -> list[str]:
-        """Take what others have changed from the newest archive, which has this name. Returns warnings."""
-        with _local.locked(str(self.folder / f"{BASE}.lock")):
-            theirs = self._open(name) if name else {}
-            owner = json.loads(theirs.get(OWNER, b"{}"))
-            if owner and not take_over:
-                self._check_owner(owner)
-            ours, base = self._files(), self._base()
-            local, remote = _state_plan.digests(ours), _state_plan.digests(theirs)
-            # If the remote has lost archives, this folder has the newer state.
-            plan = _state_plan.fetch(local=local, base=remote if name < base.get("name", "") else base.get("digests", {}), remote=remote)
-            if PKI in plan.conflicting:
-                raise RemoteError(
-                    f"{self.pki} differs from the CAs and keys in {self.remote.path}, and is no copy that this run could update. Nothing was "
-                    f"changed. Move {self.pki} to a safe place, and run again to use those of the remote."
-                )
-            for part in plan.taken:
-                self._replace(_state_plan.part(ours, part), _state_plan.part(theirs, part))
-            warnings = [warning for part in plan.conflicting if (warning := self._resolve(part, ours[part], theirs.get(part, b"")))]
-            self._save_base(name, remote, owner=owner)
-            return warnings
+    def names(self) -> list[str]:
+        """The files of the remote. Raises an error if it lacks the archive that this folder has seen there, as when it is not mounted."""
+        # The base first: another process of this folder may send an archive in between.
+        seen, names = self._base().get("name"), self.remote.names()
+        if seen and seen not in names and not self.take_over:
+            raise _client.Unavailable(
+                f"{self.remote.path} no longer has {seen}. Mount it, or bring its files back. If they are lost, run backup with "
+                "-e cluster_remote_take_over=true."
+            )
+        return names
 
-    def check_current(self) -> str:
-        """Raise an error if another run has sent its state since this one has fetched it. Returns the newest archive."""
-        name = newest(self.remote.names())
-        if name != self._base().get("name", ""):
-            raise RemoteError(f"Another run has changed the CAs, keys or records in {self.remote.path} since this one began. Run again.")
-        return name
+    def fetch(self) -> list[str]:
+        """Take what others have changed from the newest archive. Returns warnings."""
+        with _local.locked(str(self.folder / f"{BASE}.lock")):
+            return self._fetch(self._newest(), may_take_keys=True)
 
     def send(self) -> str:
         """Store the state as the next archive, and return its name."""
         with _local.locked(str(self.folder / f"{BASE}.lock")):
-            former, files = NAME.fullmatch(self.check_current()), self._files()
-            number = int(former[1]) + 1 if former else 1
+            # A run on other workers may have sent its records meanwhile.
+            if (former := self._newest()) != self._base().get("name"):
+                self._fetch(former, may_take_keys=False)
+            _records.advance(str(self.folder))
+            number, files = int(found[1]) + 1 if (found := NAME.fullmatch(former)) else 1, self._files()
             name = f"state/{number:06}-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}-{secrets.token_hex(2)}.vault"
             packed = _archive.packed({**files, OWNER: json.dumps(self.owner).encode()}, below="")
             self.remote.write(name, _authority.encrypted(packed, self.passphrase))
             self._save_base(name, _state_plan.digests(files), owner=self.owner)
             return name
+
+    def _newest(self) -> str:
+        return max(filter(NAME.fullmatch, self.names()), default="")
+
+    def _fetch(self, name: str, *, may_take_keys: bool) -> list[str]:
+        theirs = self._open(name) if name else {}
+        owner = json.loads(theirs.get(OWNER, b"{}"))
+        if owner and not self.take_over:
+            self._check_owner(owner)
+        ours, base, remote = self._files(), self._base(), _state_plan.digests(theirs)
+        # If the remote has lost archives, the keys of this folder are the newer ones.
+        has_lost = self.take_over and base.get("name") and base["name"] not in self.remote.names()
+        known = remote if has_lost else base.get("digests", {})
+        keys = _state_plan.keys(local=_state_plan.digests(ours).get(PKI), base=known.get(PKI), remote=remote.get(PKI))
+        if keys == "conflict":
+            raise RemoteError(
+                f"{self.pki} differs from the CAs and keys in {self.remote.path}, and is no copy that this run could update. "
+                f"Move {self.pki} to a safe place, and run again to use those of the remote."
+            )
+        if keys == "take":
+            if not may_take_keys:
+                raise RemoteError(f"Another run has changed the CAs or keys in {self.remote.path} since this one began.")
+            self._replace(_state_plan.part(ours, PKI), _state_plan.part(theirs, PKI))
+        records = {record: theirs[record].decode("utf-8", "replace") for record in _revision.SUBJECTS if record in theirs}
+        warnings = _records.update(str(self.folder), records, source=self.remote.path).warnings
+        self._save_base(name, remote, owner=owner)
+        return warnings
 
     def _open(self, name: str) -> dict[str, bytes]:
         content = self.remote.read(name)
@@ -127,23 +144,12 @@ class State:
                 "cluster a cluster_remote of its own. If this is that cluster on other masters, add -e cluster_remote_take_over=true."
             )
 
-    def _resolve(self, record: str, ours: bytes, theirs: bytes) -> str:
-        """The remote wins, because a checkout may be stale. Returns a warning if that loses lines."""
-        new = _state_plan.merged_pins(local=ours, remote=theirs) if record == PINS else theirs
-        loses = not set(ours.splitlines()) <= set(new.splitlines())
-        copy = self.folder / f".{record}.backup-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}"
-        if loses:
-            _local.write_private(str(copy), ours)
-        self._replace({record: ours}, {record: new})
-        return f"{record} was replaced by that of {self.remote.path}. Its former content is in {copy}." if loses else ""
-
     def _files(self) -> dict[str, bytes]:
-        records = {name: content for name in RECORDS if (content := _local.read(str(self.folder / name))) is not None}
+        records = {name: content for name in _revision.SUBJECTS if (content := _local.read(str(self.folder / name))) is not None}
         return {**{f"{PKI}/{name}": content for name, content in _archive.files_of(str(self.pki)).items()}, **records}
 
     def _path(self, name: str) -> Path:
-        part, _, below = name.partition("/")
-        return self.pki / below if part == PKI else self.folder / name
+        return self.pki / name.partition("/")[2]
 
     def _replace(self, old: Files, new: Files) -> None:
         for name, content in new.items():

@@ -219,6 +219,8 @@ class Facts:
         rotations: CAs and keys whose rotation has not ended.
         cut_off: processes that run with a CA that a rotation has dropped.
         snapshot: time of the newest snapshot on the control node, in seconds since the epoch; 0 if there is none.
+        backup: time of the last good run of the playbook backup, as the cluster has recorded it; 0 if there is none.
+        backup_has_keys: whether that run has saved the CAs and keys.
         settings: settings of the inventory.
     """
 
@@ -231,6 +233,8 @@ class Facts:
     rotations: tuple[str, ...] = ()
     cut_off: tuple[_rotation_repair.CutOff, ...] = ()
     snapshot: float = 0.0
+    backup: float = 0.0
+    backup_has_keys: bool = False
     settings: Settings = dataclasses.field(default_factory=Settings)
 
 

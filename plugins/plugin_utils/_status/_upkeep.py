@@ -103,6 +103,12 @@ def _backups(facts: Facts) -> Iterator[Finding]:
     elif facts.now - newest > facts.settings.backup_days * DAY:
         what = f"the last snapshot of etcd is {count(int((facts.now - newest) // DAY), 'day')} old"
         yield Finding(WARNING, BACKUPS, what, playbook(facts, "backup"))
+    elif not facts.topology.get("remote") and facts.now - (last := max(facts.backup, facts.snapshot)) > facts.settings.backup_days * DAY:
+        what = f"the last backup is {count(int((facts.now - last) // DAY), 'day')} old" if last else "there is no backup"
+        yield Finding(WARNING, BACKUPS, f"{what}; the snapshots on the members are lost with them", playbook(facts, "backup"))
+    if facts.backup and not facts.backup_has_keys:
+        what = "the last backup has no CAs and keys, so nobody could read its Secrets"
+        yield Finding(WARNING, BACKUPS, what, f"Set pki_archive_passphrase, then: {playbook(facts, 'backup')}")
 
 
 def _remote_trouble(facts: Facts) -> str:
@@ -119,7 +125,7 @@ def _remote_trouble(facts: Facts) -> str:
 def newest_snapshot(facts: Facts) -> float:
     """Time of the newest snapshot on the control node, on the members and on the remote; 0 if there is none."""
     remote = time_of_newest([(facts.topology.get("remote") or {}).get("snapshot")])
-    return max([facts.snapshot, remote, *(host.snapshot for host in facts.hosts.values())])
+    return max([facts.snapshot, facts.backup, remote, *(host.snapshot for host in facts.hosts.values())])
 
 
 # --- versions, hosts, inventory ----------------------------------------------------------------------------------------

@@ -50,5 +50,5 @@ addons_cloud_runs: "{{ addons_cloud_objects | quorate.kubernetes.as_list | lengt
 addons_ready_timeout: 180
 
 # Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
-addons_pki_directory: "{{ pki_directory | default(inventory_dir ~ '/pki') }}"
+addons_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 addons_pki_passphrase: "{{ pki_passphrase | default('') }}"

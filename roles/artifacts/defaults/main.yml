@@ -13,7 +13,7 @@ artifacts_images: "{{ 'archives' if artifacts_source == 'directory' else 'regist
 
 # File that pins the SHA-256 of all installed files, in the format of sha256sum. Keep it in version control with the inventory.
 # Its name ends with .txt, because Ansible would read most other files in this folder as inventories.
-artifacts_lock_file: "{{ inventory_dir }}/artifacts.lock.txt"
+artifacts_lock_file: "{{ cluster_topology.directory }}/artifacts.lock.txt"
 
 # Packages to download even if neither the collection nor the lock file has the digests of their files, such as [flannel].
 artifacts_accept_unpinned: []

@@ -25,6 +25,9 @@ cluster_size: 0
 # Where Events are stored: shared with all other objects, or in a separate etcd on the same hosts. With auto the size decides, except in older clusters.
 cluster_events_store: auto
 
+# Folder on the control node for all that runs write: CAs, records, kubeconfig and snapshots. Empty for the folder of the inventory.
+cluster_state_directory: ""
+
 # Whether a run restarts members of etcd and API servers only while it holds the lock on a majority of the masters and members.
 cluster_lock_majority: true
 
@@ -37,7 +40,7 @@ cluster_remote_settings: {}
 # Number of snapshots to keep there. 0 keeps all.
 cluster_remote_keep: 30
 
-# Whether to use the remote although it names other masters. Set it for one run only.
+# Whether to use the remote although it names other masters, or has lost archives. Set it for one run only.
 cluster_remote_take_over: false
 
 # How many runs the playbook history lists.

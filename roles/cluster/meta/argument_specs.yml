@@ -38,6 +38,12 @@ argument_specs:
           - With V(0) it is the largest number that the inventory has had, with the maximum of its pools.
         type: int
         default: 0
+      cluster_state_directory:
+        description:
+          - Folder on the control node for all that runs write, such as C(pki), the records, the kubeconfig and the snapshots.
+          - It is an absolute path, and has to exist. Empty for the folder of the inventory.
+        type: path
+        default: ''
       cluster_remote:
         description:
           - A folder that rclone reaches, such as C(BUCKET/production). It keeps the CAs, keys, records and backups of the cluster. See docs/howto/remote.md.
@@ -57,7 +63,7 @@ argument_specs:
         default: 30
       cluster_remote_take_over:
         description:
-          - Whether to use the remote although it names other masters, or another cluster. Set it for one run only.
+          - Whether to use the remote although it names other masters or another cluster, or has lost archives. Set it for one run only.
         type: bool
         default: false
       cluster_history_length:

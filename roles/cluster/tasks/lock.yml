@@ -1,13 +1,14 @@
 ---
-- name: Take the lock of the cluster
+- name: Take the lock of the cluster, if the run needs it, and read the records
   quorate.kubernetes.cluster_lock:
-    state: claimed
+    state: "{{ 'claimed' if __cluster_lock | default(true) else 'read' }}"
     host: "{{ __cluster_lock_host }}"
+    update: "{{ __cluster_updates_records | default(false) }}"
   delegate_to: "{{ __cluster_lock_host }}"  # also if the limit leaves it out
-  loop: "{{ [] if ansible_check_mode else lookup('quorate.kubernetes.plan', 'cluster.lock') }}"
+  loop: "{{ lookup('quorate.kubernetes.plan', 'cluster.lock') }}"
   loop_control:
     loop_var: __cluster_lock_host
-    break_when: __cluster_claimed is failed or __cluster_claimed.enough
+    break_when: __cluster_claimed is failed or __cluster_claimed is skipped or __cluster_claimed.enough
   register: __cluster_claimed
   # One lock for all hosts.
   run_once: true

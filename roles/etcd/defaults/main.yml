@@ -29,7 +29,7 @@ etcd_snapshot_directory: /var/lib/quorate/snapshots
 etcd_snapshot_keep: 7
 
 # Folder on the control node to which snapshots are copied (empty for none), and the number of snapshots to keep there. 0 keeps all.
-etcd_snapshot_destination: "{{ inventory_dir }}/snapshots"
+etcd_snapshot_destination: "{{ cluster_topology.directory }}/snapshots"
 etcd_snapshot_destination_keep: 30
 
 # Whether flannel stores its network in etcd.
@@ -37,7 +37,7 @@ etcd_flannel: "{{ cluster_topology.flannel_store == 'etcd' }}"
 
 # When each member saves a snapshot, as OnCalendar of systemd, such as "daily" or "*-*-* 02:00". Empty for never.
 # Each member adds a fixed random delay of at most this many seconds, so that the members do not read their databases at the same time.
-etcd_snapshot_schedule: ""
+etcd_snapshot_schedule: "{{ 'daily' if cluster_topology.scale.snapshots else '' }}"
 etcd_snapshot_randomized_delay: "{{ etcd_snapshot_spread }}"
 # Deprecated name of etcd_snapshot_randomized_delay.
 etcd_snapshot_spread: 3600

@@ -79,8 +79,8 @@ argument_specs:
       etcd_snapshot_schedule:
         description:
           - When each member saves a snapshot, as C(OnCalendar) of systemd, such as V(daily) or V(*-*-* 02:00). Empty for never.
+          - By default V(daily), unless C(pki/scale.json) lacks C(snapshots).
         type: str
-        default: ''
       etcd_snapshot_randomized_delay:
         description:
           - Maximum random delay of O(etcd_snapshot_schedule), in seconds. By default 3600. The delay of a member never changes.

@@ -1,4 +1,9 @@
 ---
+- name: Wait until this run holds the lock of the cluster
+  quorate.kubernetes.cluster_lock:
+    state: held
+    majority: "{{ cluster_lock_majority | default(true) }}"
+
 - name: Check that the other members keep their quorum
   quorate.kubernetes.etcd_quorum:
     action: restart
@@ -18,3 +23,5 @@
   quorate.kubernetes.cluster_lock:
     state: held
     majority: "{{ cluster_lock_majority | default(true) }}"
+    # Otherwise the result of the task before would be outdated.
+    wait: false

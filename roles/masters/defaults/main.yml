@@ -52,5 +52,5 @@ masters_shutdown_delay: "{{ cluster_topology.by_size.masters_shutdown_delay }}"
 masters_ready_timeout: 90
 
 # Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
-masters_pki_directory: "{{ pki_directory | default(inventory_dir ~ '/pki') }}"
+masters_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 masters_pki_passphrase: "{{ pki_passphrase | default('') }}"

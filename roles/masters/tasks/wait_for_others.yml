@@ -1,4 +1,10 @@
 ---
+- name: Wait until this run holds the lock of the cluster
+  quorate.kubernetes.cluster_lock:
+    state: held
+    majority: "{{ cluster_lock_majority | default(true) }}"
+  when: __masters_others | length > 0 and __masters_api_server_runs
+
 - name: Wait until all other API servers are ready
   quorate.kubernetes.api_servers_info:
     servers: "{{ __masters_others | dict2items | rejectattr('key', 'in', __masters_previewed) | items2dict }}"
@@ -12,4 +18,6 @@
   quorate.kubernetes.cluster_lock:
     state: held
     majority: "{{ cluster_lock_majority | default(true) }}"
+    # Otherwise the result of the task before would be outdated.
+    wait: false
   when: __masters_others | length > 0 and __masters_api_server_runs

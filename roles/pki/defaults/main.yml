@@ -6,6 +6,9 @@ pki_directory: "{{ cluster_topology.directory }}/pki"
 # Passphrase that encrypts the keys in pki_directory. At least 16 characters. Keep it in a vault.
 pki_passphrase: ""
 
+# Whether a job of CI or AWX may write CAs and keys to its workspace, although the cluster has no remote.
+pki_allow_workspace: false
+
 # Days that certificates and CAs are valid, and days before its expiry when a certificate is renewed.
 pki_certificate_days: 365
 pki_authority_days: 3650
@@ -57,3 +60,17 @@ pki_user_role: edit
 pki_archive_directory: "{{ cluster_topology.directory }}/snapshots"
 pki_archive_keep: 7
 pki_archive_passphrase: "{{ pki_passphrase }}"
+
+# Timer on the control node that runs backup: whether the playbook schedule_backup installs or removes it, and when it runs.
+pki_backup_timer: true
+pki_backup_schedule: daily
+
+# Name of its units. The other settings are those of the renewal timer by default.
+pki_backup_unit: quorate-backup
+pki_backup_user: "{{ pki_renewal_user }}"
+pki_backup_arguments: "{{ pki_renewal_arguments | quorate.kubernetes.as_list }}"
+pki_backup_failure_unit: "{{ pki_renewal_failure_unit }}"
+
+# Templates of its units.
+pki_backup_unit_template: backup.service.j2
+pki_backup_timer_template: backup.timer.j2

@@ -77,6 +77,50 @@ argument_specs:
           - Unit that systemd starts if a renewal fails, such as C(mail-admin@%n.service). Empty for none.
         type: str
         default: ''
+      pki_backup_timer:
+        description:
+          - Whether the playbook C(schedule_backup) installs the timer on the control node, or removes it.
+        type: bool
+        default: true
+      pki_backup_schedule:
+        description:
+          - When the timer runs C(backup), as C(OnCalendar) of systemd.
+        type: str
+        default: daily
+      pki_backup_unit:
+        description:
+          - Name of the units of this timer. If one control node serves several clusters, each needs its own name.
+        type: str
+        default: quorate-backup
+      pki_backup_user:
+        description:
+          - User that runs the backup. By default O(pki_renewal_user).
+        type: str
+      pki_backup_arguments:
+        description:
+          - More arguments for C(ansible-playbook). Every user of the control node can read them. By default O(pki_renewal_arguments).
+        type: list
+        elements: str
+      pki_backup_failure_unit:
+        description:
+          - Unit that systemd starts if a backup fails. By default O(pki_renewal_failure_unit).
+        type: str
+      pki_backup_unit_template:
+        description:
+          - Template of the service of the backup, as in O(pki_renewal_unit_template).
+        type: str
+        default: backup.service.j2
+      pki_backup_timer_template:
+        description:
+          - Template of its timer.
+        type: str
+        default: backup.timer.j2
+      pki_allow_workspace:
+        description:
+          - Whether a job of CI or AWX may write CAs and keys to its workspace, although the cluster has no remote.
+          - Set it if the job saves O(pki_directory), or if the cluster is only a test.
+        type: bool
+        default: false
       pki_key_type:
         description:
           - Type of new keys.

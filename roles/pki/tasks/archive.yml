@@ -5,3 +5,4 @@
     path: "{{ pki_archive_directory }}/{{ now(utc=true, fmt='%Y%m%dT%H%M%SZ') }}.pki.vault"
     passphrase: "{{ pki_archive_passphrase }}"
     keep: "{{ pki_archive_keep }}"
+  register: __pki_archived

@@ -10,3 +10,4 @@
     kubeconfig: "{{ pki_admin_kubeconfig or omit }}"
     # The playbook restore sets it.
     restores: "{{ __cluster_restores | default(false) }}"
+    allow_workspace: "{{ pki_allow_workspace }}"

@@ -4,7 +4,6 @@
     pki_directory: "{{ pki_directory }}"
     passphrase: "{{ pki_archive_passphrase }}"
     settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"
-    state: "{{ __pki_remote_state | default('sent') }}"
     required: "{{ __pki_remote_required | default('all') }}"
   # They are files of the control node.
   run_once: true

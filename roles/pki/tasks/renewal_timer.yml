@@ -7,3 +7,5 @@
     # The record of managed units is for hosts of the cluster only.
     record: false
     state: "{{ 'started' if pki_renewal_timer | bool else 'absent' }}"
+  vars:
+    __pki_timer: "{{ __pki_renewal_timer }}"

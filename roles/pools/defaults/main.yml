@@ -14,7 +14,7 @@ pools_batch: "{{ upgrade_batch | default(workers_batch | default(1)) }}"
 pools_ready_timeout: 600
 
 # Folder on the control node for the files of the playbook user_data.
-pools_user_data_directory: "{{ inventory_dir }}/user_data"
+pools_user_data_directory: "{{ cluster_topology.directory }}/user_data"
 
 # Template of the unit of the agent, which is a part of the user data.
 pools_agent_unit_template: pool-agent.service.j2
@@ -23,7 +23,7 @@ pools_agent_unit_template: pool-agent.service.j2
 pools_access_template: pool-access.yml.j2
 
 # Folder of the CAs on the control node. By default that of the role pki.
-pools_pki_directory: "{{ pki_directory | default(inventory_dir ~ '/pki') }}"
+pools_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 
 # Passphrase of the keys there. By default that of the role pki.
 pools_pki_passphrase: "{{ pki_passphrase | default('') }}"

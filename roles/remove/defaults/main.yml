@@ -16,5 +16,5 @@ remove_drain_emptydir: true
 remove_drain_unmanaged: false
 
 # Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
-remove_pki_directory: "{{ pki_directory | default(inventory_dir ~ '/pki') }}"
+remove_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 remove_pki_passphrase: "{{ pki_passphrase | default('') }}"

@@ -1,7 +1,7 @@
 ---
 - name: Record the hosts beside the inventory
   ansible.builtin.lineinfile:
-    path: "{{ inventory_dir }}/expelled_hosts.txt"
+    path: "{{ cluster_topology.directory }}/expelled_hosts.txt"
     line: "{{ cluster_topology.expelled[item | quorate.kubernetes.node_name] }}"
     create: true
     mode: "0600"

@@ -12,7 +12,7 @@ reset_delete_pki: false
 reset_force: false
 
 # Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
-reset_pki_directory: "{{ pki_directory | default(inventory_dir ~ '/pki') }}"
+reset_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 reset_pki_passphrase: "{{ pki_passphrase | default('') }}"
 
 # Seconds to wait for processes of pods to stop before they are killed.
@@ -33,9 +33,9 @@ reset_runtime_directories:
 # Files and folders that reset_delete_pki renames.
 reset_control_node_paths:
   - "{{ reset_pki_directory }}"
-  - "{{ pki_admin_kubeconfig | default(inventory_dir ~ '/admin.kubeconfig') }}"
+  - "{{ pki_admin_kubeconfig | default(cluster_topology.directory ~ '/admin.kubeconfig') }}"
   - "{{ pki_break_glass_kubeconfig | default('') }}"
-  - "{{ artifacts_lock_file | default(inventory_dir ~ '/artifacts.lock.txt') }}"
-  - "{{ inventory_dir }}/etcd_replaced.txt"
-  - "{{ inventory_dir }}/expelled_hosts.txt"
-  - "{{ inventory_dir }}/.quorate-watch.json"
+  - "{{ artifacts_lock_file | default(cluster_topology.directory ~ '/artifacts.lock.txt') }}"
+  - "{{ cluster_topology.directory }}/etcd_replaced.txt"
+  - "{{ cluster_topology.directory }}/expelled_hosts.txt"
+  - "{{ cluster_topology.directory }}/.quorate-watch.json"

@@ -22,6 +22,16 @@
   # One answer for all hosts.
   run_once: true
 
+- name: Check that the CAs do not come back from the remote
+  ansible.builtin.assert:
+    that: not reset_delete_pki | bool or cluster_topology.remote | default({}) | length == 0
+    fail_msg: >-
+      Nothing was changed. After reset_delete_pki the next run would fetch the same CAs from the remote. Add -e cluster_remote= to this run,
+      and give the new cluster another folder on the remote.
+    quiet: true
+  # One answer for all hosts.
+  run_once: true
+
 - name: Check that the remaining members of etcd keep quorum
   quorate.kubernetes.etcd_quorum:
     action: remove
@@ -88,7 +98,7 @@
 # The masters may have the last copy, and the certificates of these hosts are valid in a new cluster with the same CAs.
 - name: Record expelled hosts that only the masters know
   ansible.builtin.lineinfile:
-    path: "{{ inventory_dir }}/expelled_hosts.txt"
+    path: "{{ cluster_topology.directory }}/expelled_hosts.txt"
     line: "{{ item.value }}"
     create: true
     mode: "0600"

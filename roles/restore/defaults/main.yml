@@ -1,5 +1,5 @@
 ---
-# Snapshot to restore, a file on the control node. Relative paths start at the folder of the inventory. Set it for one run only.
+# Snapshot to restore, a file on the control node. Relative paths start at the folder of the inventory, or at cluster_state_directory. Set it for one run only.
 # latest is the newest one in cluster_remote.
 restore_snapshot: ""
 

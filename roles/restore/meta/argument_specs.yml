@@ -19,7 +19,7 @@ argument_specs:
         default: /var/lib/quorate/restore.db
       restore_snapshot:
         description:
-          - Snapshot to restore, a file on the control node. Relative paths start at the folder of the inventory.
+          - Snapshot to restore, a file on the control node. Relative paths start at the folder of the inventory, or at cluster_state_directory.
           - V(latest) is the newest one in C(cluster_remote).
         type: str
         default: ''

@@ -8,7 +8,7 @@
 - name: Fetch the latest snapshot from the remote
   quorate.kubernetes.remote_snapshot:
     state: fetched
-    path: "{{ etcd_snapshot_destination | default(inventory_dir ~ '/snapshots', true) }}"
+    path: "{{ etcd_snapshot_destination | default(cluster_topology.directory ~ '/snapshots', true) }}"
     remote: "{{ cluster_topology.remote.path }}"
     settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"
   # A preview has to verify the snapshot too.

@@ -1,6 +1,6 @@
 ---
 __restore_file: "{{ __restore_fetched.path | default(__restore_named) }}"
-__restore_named: "{{ restore_snapshot if restore_snapshot is match('[/~]') else inventory_dir ~ '/' ~ restore_snapshot }}"
+__restore_named: "{{ restore_snapshot if restore_snapshot is match('[/~]') else cluster_topology.directory ~ '/' ~ restore_snapshot }}"
 __restore_facts: "{{ lookup('quorate.kubernetes.snapshot_facts', __restore_file) }}"
 
 # Hosts that have to be stopped, because they would keep using the old data.
@@ -9,7 +9,7 @@ __restore_unreachable: "{{ __restore_needed | reject('in', ansible_play_hosts) |
 
 __restore_usage: >-
   Name a snapshot on the control node with -e restore_snapshot=PATH, or that of cluster_remote with -e restore_snapshot=latest. The playbooks save snapshots in
-  {{ etcd_snapshot_destination | default(inventory_dir ~ '/snapshots') }}.
+  {{ etcd_snapshot_destination | default(cluster_topology.directory ~ '/snapshots') }}.
 
 __restore_question: |-
   Nothing was changed. This run would restore the cluster {{ cluster_topology.name }} from {{ __restore_file }}

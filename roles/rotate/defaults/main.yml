@@ -15,5 +15,5 @@ rotate_ignore_outdated_clients: false
 rotate_accept_downtime: false
 
 # Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
-rotate_pki_directory: "{{ pki_directory | default(inventory_dir ~ '/pki') }}"
+rotate_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 rotate_pki_passphrase: "{{ pki_passphrase | default('') }}"

@@ -5,6 +5,7 @@
     stage: end
     pki_directory: "{{ rotate_pki_directory }}"
     passphrase: "{{ rotate_pki_passphrase }}"
+    allow_workspace: "{{ pki_allow_workspace | default(false) }}"
 
 - name: Report what is left to do
   ansible.builtin.debug:

@@ -6,6 +6,7 @@
     accept_downtime: "{{ rotate_accept_downtime }}"
     pki_directory: "{{ rotate_pki_directory }}"
     passphrase: "{{ rotate_pki_passphrase }}"
+    allow_workspace: "{{ pki_allow_workspace | default(false) }}"
   # It only reads: the next tasks stop programs before the CAs change.
   check_mode: true
   changed_when: false
@@ -39,6 +40,7 @@
     token_seconds: "{{ rotate_token_seconds }}"
     pki_directory: "{{ rotate_pki_directory }}"
     passphrase: "{{ rotate_pki_passphrase }}"
+    allow_workspace: "{{ pki_allow_workspace | default(false) }}"
     days: "{{ pki_authority_days | default(omit) }}"
     key_type: "{{ pki_key_type | default(omit) }}"
   # One result for all hosts.

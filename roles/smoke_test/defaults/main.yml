@@ -12,5 +12,5 @@ smoke_test_timeout: 120
 smoke_test_image: "{{ addons_coredns_image | default(cluster_topology.images.coredns[__smoke_test_image_source]) }}"
 
 # Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
-smoke_test_pki_directory: "{{ pki_directory | default(inventory_dir ~ '/pki') }}"
+smoke_test_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 smoke_test_pki_passphrase: "{{ pki_passphrase | default('') }}"

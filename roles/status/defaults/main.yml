@@ -1,7 +1,7 @@
 ---
 # Folder on the control node for status.json and status.html. By default in the folder of the inventory. Empty for none.
 # If Ansible would read the default folder as inventory, the files go to .status beside it.
-status_directory: "{{ inventory_dir }}/status"
+status_directory: "{{ cluster_topology.directory }}/status"
 
 # Seconds to wait until nothing is broken. 0 reports at once.
 status_wait: 0
@@ -10,5 +10,5 @@ status_wait: 0
 status_backup_days: 7
 
 # Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
-status_pki_directory: "{{ pki_directory | default(inventory_dir ~ '/pki') }}"
+status_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 status_pki_passphrase: "{{ pki_passphrase | default('') }}"

@@ -46,7 +46,7 @@
 - name: Report the state of the cluster
   quorate.kubernetes.status:
     backup_days: "{{ status_backup_days }}"
-    backup_directory: "{{ etcd_snapshot_destination | default(inventory_dir ~ '/snapshots') }}"
+    backup_directory: "{{ etcd_snapshot_destination | default(cluster_topology.directory ~ '/snapshots') }}"
     begun: "{{ status_found.begun | default(0) }}"
     certificate_days: "{{ pki_certificate_days | default(omit) }}"
     coredns: "{{ addons_coredns | default(omit) }}"

@@ -18,5 +18,5 @@ upgrade_minor: false
 upgrade_plan_file: ""
 
 # Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
-upgrade_pki_directory: "{{ pki_directory | default(inventory_dir ~ '/pki') }}"
+upgrade_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 upgrade_pki_passphrase: "{{ pki_passphrase | default('') }}"

@@ -32,5 +32,5 @@ workers_drain_unmanaged: false
 workers_batch: 1
 
 # Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
-workers_pki_directory: "{{ pki_directory | default(inventory_dir ~ '/pki') }}"
+workers_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 workers_pki_passphrase: "{{ pki_passphrase | default('') }}"

@@ -135,6 +135,27 @@ class Host:
         restarts = {name: {"at": time.time(), "seconds": 1.0} for name, action in actions.items() if action == _plan.RESTART}
         return {**result, "observation": {"components": self.state["components"], "files": self.state["files"], "restarts": restarts}}
 
+    def timer(self, given):
+        name, units = given["name"], "/etc/systemd/system"
+        texts = {f"{units}/{name}.service": given["service"], f"{units}/{name}.timer": given["timer"]}
+        files = [
+            *(_model.File(path, text, "0700") for path, text in given["files"].items()),
+            *(_model.File(*one, "0600") for one in texts.items()),
+        ]
+        link = f"{units}/timers.target.wants/{name}.timer"
+        if not given.get("_ansible_check_mode"):
+            for file in files:
+                self._write(file)
+            self.state["files"][link] = {**self.state["files"][files[-1].path], "digest": f"link:{files[-1].path}", "mode": "0777"}
+            self.state["components"][name] = {
+                "unit": dataclasses.asdict(_model.Unit(static=True)),
+                "recorded": [*(file.path for file in files), link],
+                **{key: {} for key in ("directories", "users")},
+                **dict.fromkeys(("replaced", "reloaded"), ""),
+                **{key: [] for key in ("named_keys", "altered", "drift")},
+            }
+        return {"changed": True}
+
     def _write(self, file: _model.File) -> None:
         attributes = {name: getattr(file, name) for name in ("digest", "mode", "owner", "group")}
         self.state["files"][file.path] = {**attributes, "changed": time.time()}

@@ -8,11 +8,11 @@ import json
 import os
 import shutil
 import subprocess
-from pathlib import Path
 
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _revision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import RemoteError
 from tests.bench.played.cluster import ROOT, Cluster
@@ -20,6 +20,7 @@ from tests.bench.played.cluster import ROOT, Cluster
 PASSPHRASE = "only a test of passphrases"
 OWNER = {"name": "kubernetes", "masters": ["192.0.2.1", "192.0.2.2"]}
 KEY, RECORD, PINS = "pki/etcd/ca.key", "etcd_replaced.txt", "artifacts.lock.txt"
+PIN = f"{'0' * 64}  "
 
 
 @pytest.fixture
@@ -42,17 +43,17 @@ def edit(state, files):
 
 
 def fetch(state, *, take_over=False):
-    return state.fetch(_state.newest(state.remote.names()), take_over=take_over)
+    return dataclasses.replace(state, take_over=take_over).fetch()
 
 
 def content(state):
-    return {name: data.decode() for name, data in _archive.files_of(str(state.folder)).items()}
+    return {name: _revision.MARK.sub("", data.decode()) for name, data in _archive.files_of(str(state.folder)).items()}
 
 
 @pytest.fixture
 def anna(store):
     state = control_node(
-        store, "anna", {KEY: "first key", "pki/etcd/next/key": "next", "pki/etcd/sign": "", RECORD: "new\n", PINS: "1  a\n"}
+        store, "anna", {KEY: "first key", "pki/etcd/next/key": "next", "pki/etcd/sign": "", RECORD: "new\n", PINS: f"{PIN}a\n"}
     )
     fetch(state)
     state.send()
@@ -65,7 +66,7 @@ def test_empty_folder_gets_all_and_follows_changes(store, anna):
     assert [(bert.folder / name).stat().st_mode & 0o777 for name in (KEY, "pki/etcd", "pki/etcd/sign")] == [0o600, 0o700, 0o700]
     shutil.rmtree(anna.pki / "etcd/next")
     edit(anna, {KEY: "second key"}).send()
-    edit(bert, {RECORD: "newer\n"})
+    _files.write(str(bert.folder), RECORD, "newer\n")
     with pytest.raises(RemoteError, match="Another run has changed"):
         bert.send()
     fetch(bert)
@@ -75,10 +76,20 @@ def test_empty_folder_gets_all_and_follows_changes(store, anna):
 
 
 def test_stale_checkout_undoes_no_record_and_keeps_its_pins(store, anna):
-    bert = control_node(store, "bert", {RECORD: "old\n", PINS: "2  b\n"})
-    (warning,) = fetch(bert)
-    assert content(bert) == {**content(anna), PINS: "1  a\n2  b\n"}
-    assert Path(warning.split()[-1].rstrip(".")).read_text() == "old\n"
+    bert = control_node(store, "bert", {RECORD: (anna.folder / RECORD).read_text(), PINS: f"{PIN}b\n"})
+    _files.write(str(anna.folder), RECORD, "newer\n")
+    anna.send()
+    assert fetch(bert) == []
+    assert content(bert) == {**content(anna), PINS: f"{PIN}a\n{PIN}b\n"}
+
+
+def test_runs_side_by_side_both_send_their_pins(store, anna):
+    fetch(bert := control_node(store, "bert"))
+    for state in (anna, bert):
+        _files.write(str(state.folder), PINS, f"{PIN}a\n{PIN}{state.folder.name}\n")
+        state.send()
+    fetch(anna)
+    assert content(anna)[PINS] == f"{PIN}a\n{PIN}anna\n{PIN}bert\n"
 
 
 @pytest.mark.usefixtures("anna")
@@ -115,9 +126,12 @@ def test_archive_without_the_passphrase_is_refused(store, anna):
         fetch(anna)
 
 
-def test_remote_that_has_lost_an_archive_gets_it_again(store, anna):
+def test_remote_that_has_lost_an_archive_gets_it_again_only_on_request(store, anna):
     (store / edit(anna, {KEY: "second key"}).send()).unlink()
-    fetch(anna)
+    for attempt in (anna.fetch, anna.send):
+        with pytest.raises(RemoteError, match="no longer has state/000002"):
+            attempt()
+    fetch(anna, take_over=True)
     assert (content(anna)[KEY], anna.changed()) == ("second key", ["pki"])
 
 
@@ -165,6 +179,9 @@ def test_runs_in_empty_folders(store, tmp_path):
     cluster.change("m1", fails=[])
     run = in_empty_folder("site").ok()
     assert "certificates" not in {module for _name, module, _arguments in run.calls}
+    (cluster.inventory / "pki/etcd/ca.crt").unlink()
+    archives = sorted(store.rglob("*"))
+    assert (cluster.playbook("site").code, sorted(store.rglob("*"))) == (2, archives)
     store.rename(store.with_name("away"))
     assert "the remote cannot be read" in cluster.playbook("status").output
     run = in_empty_folder("site")

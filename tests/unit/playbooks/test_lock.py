@@ -35,14 +35,14 @@ def other_run(cluster, host, *workers):
         while not stop.wait(0.5):
             claims.run(_claim.script(claim), root=root)
 
-    assert claims.run(_claim.script(claim), root=root) == b"claim granted\n"
+    assert claims.run(_claim.script(claim), root=root).endswith(b"claim granted\n")
     (thread := threading.Thread(target=renew)).start()
     try:
         yield
     finally:
         stop.set()
         thread.join()
-        claims.run(_claim.script(claim, release=True), root=root)
+        claims.run(_claim.script(claim, "release"), root=root)
 
 
 def test_run_that_meets_another_observes_nothing(cluster):
@@ -59,6 +59,7 @@ def test_runs_on_different_workers_go_side_by_side(cluster):
         assert "Another run is at work" in cluster.playbook("site", "--limit=w0001").output
 
 
+@pytest.mark.long
 def test_minority_restarts_nothing_unless_it_is_told_to_and_history_lists_it(cluster):
     cluster.variables["masters_api_server_flags"] = {"event-ttl": "2h"}
     for name in ("m2", "m3"):

@@ -9,6 +9,8 @@ import pytest
 
 from tests.bench.played.cluster import ROOT, Cluster
 
+pytestmark = pytest.mark.long
+
 PLAN, APPLY = re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / "docs/howto/pipelines.md").read_text().partition("### AWX")[2])
 SITE = "- import_playbook: quorate.kubernetes.site"
 SECRET = "weak-password"

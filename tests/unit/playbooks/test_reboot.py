@@ -48,7 +48,7 @@ import re
 import time
 from pathlib import Path
 from ansible.plugins.connection import ConnectionBase
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_lock
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _run_lock
 
 FOLDER = Path(__file__).parent
 MODULE = re.compile(r"ansible_collections\\.quorate\\.kubernetes\\.plugins\\.modules\\.(\\w+)|ansible\\.(?:modules|legacy)\\.(\\w+)")

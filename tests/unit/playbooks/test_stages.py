@@ -59,6 +59,7 @@ REPLACED = ("components", "host_module", "manifests", "node")
 ROLE_VARIABLES: Mapping[str, Any] = {
     "cluster_topology": {
         "run": "1",
+        "directory": "{{ inventory_dir }}",
         "versions": {"kubernetes": "1.37.1", "etcd": "3.7.3"},
         "hosts": {},
         "hooks": {},

@@ -394,7 +394,7 @@ def test_record_is_removed_once_the_inventory_is_changed(
     run = playbook.run({**GOOD, "etcd": hosts("m1", "m3", "s1")}, *arguments)
     assert run.code == 0, run.output
     assert run.topologies["m1"]["etcd_replaced"] == {}
-    assert (REPLACED in (tmp_path / RECORD).read_text(encoding="utf-8")) is remains
+    assert (REPLACED in (tmp_path / RECORD).read_text(encoding="utf-8").splitlines(keepends=True)) is remains
 
 
 def test_a_record_that_cannot_be_read_is_refused(playbook: Playbook, tmp_path: Path) -> None:

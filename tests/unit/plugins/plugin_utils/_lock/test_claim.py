@@ -63,9 +63,9 @@ def test_claim_ends_unless_it_is_renewed(ask, tmp_path):
 def test_release_leaves_only_other_claims(ask, tmp_path):
     ask("a", "w1")
     ask("b", "w2")
-    ask("a", "w1", release=True)
+    ask("a", "w1", verb="release")
     assert ask("c", "w2").holder
-    ask("b", "w2", release=True, record={"run": "b"})
+    ask("b", "w2", verb="release", record={"run": "b"})
     assert [path.name for path in tmp_path.rglob("*")] == ["run"]
 
 
@@ -90,3 +90,11 @@ def test_text_of_users_stays_text(ask, tmp_path):
 )
 def test_only_a_clear_answer_grants(output, cause):
     assert _claim.answer(output, "sh: Permission denied\n").cause == cause
+
+
+def test_only_a_host_of_a_cluster_keeps_the_records(ask, tmp_path):
+    assert ask("a", verb="renew", document="it's 1").records == ask("b", verb="read").records == ""
+    claims.history(tmp_path).with_name("components").mkdir(parents=True)
+    assert ask("a", verb="renew", document="it's 1").records == _claim.SAVED
+    assert ask("a").records == ask("b", verb="read").records == "it's 1"
+    assert [path.name for path in claims.directory(tmp_path).iterdir()] == ["a"]

@@ -163,7 +163,11 @@ def test_healthy_cluster_has_no_findings() -> None:
         ),
         pytest.param({"snapshot": 0.0}, ["w backups: there is no snapshot of etcd"], id="no backup"),
         pytest.param({"snapshot": NOW - 9 * DAY}, ["w backups: the last snapshot of etcd is 9 days old"], id="old backup"),
-        pytest.param({"snapshot": 0.0, "hosts": {"m2": {"snapshot": NOW - 60}}}, [], id="snapshot of a timer"),
+        pytest.param(
+            {"snapshot": 0.0, "hosts": {"m2": {"snapshot": NOW - 60}}},
+            ["w backups: there is no backup; the snapshots on the members are lost with them"],
+            id="snapshot of a timer",
+        ),
         pytest.param(
             {"hosts": {"w1": {"versions": {"kubelet": "1.36.4", "kube-proxy": "1.36.4"}}}},
             ["w versions: kubernetes 1.36.4 runs instead of 1.37.1 (on w1)"],
@@ -406,3 +410,19 @@ def test_backup_on_the_remote_counts_also_beside_a_newer_local_one(days, expecte
     found = facts()
     found = dataclasses.replace(found, topology={**found.topology, "remote": {"path": "b/c", "snapshot": name, "problem": ""}})
     assert [one.what for one in _findings.findings(found)] == expected
+
+
+@pytest.mark.parametrize(
+    ("days", "keys", "expected"),
+    [
+        (None, False, ["there is no backup"]),
+        (9, True, ["the last backup is 9 days old"]),
+        (1, False, ["the last backup has no CAs and keys"]),
+        (1, True, []),
+    ],
+)
+def test_snapshots_on_members_are_no_backup(days, keys, expected):
+    found = facts()
+    hosts = {name: dataclasses.replace(host, snapshot=NOW - 60) for name, host in found.hosts.items()}
+    found = dataclasses.replace(found, hosts=hosts, snapshot=0, backup=NOW - days * DAY if days else 0, backup_has_keys=keys)
+    assert [one.what.replace(",", ";").partition(";")[0] for one in _findings.findings(found)] == expected

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the lock that prevents two runs on the same inventory at the same time.
 
-It protects the files of this folder. The lock of the cluster is in the package _lock. The lock file names the process of Ansible
+It protects the files of this folder. The other files here are the lock of the cluster. The lock file names the process of Ansible
 and its start time. The lock ends with that process, even if the process is killed.
 """
 
@@ -30,7 +30,7 @@ def acquire(folder: Path, *, process: int) -> str:
 
     A read-only directory has no lock, so that users without write permission can run playbooks.
     """
-    with _exclusive(folder):
+    with exclusive(folder):
         return _take(folder, process=process)
 
 
@@ -57,8 +57,8 @@ def _take(folder: Path, *, process: int) -> str:
 
 
 @contextlib.contextmanager
-def _exclusive(folder: Path) -> Iterator[None]:
-    """Let only one process at a time read and write the lock file. Some file systems do not support this."""
+def exclusive(folder: Path | str) -> Iterator[None]:
+    """Let only one process at a time read and write the lock file, or the records. Some file systems do not support this."""
     try:
         descriptor = os.open(folder, os.O_RDONLY)
     except OSError:

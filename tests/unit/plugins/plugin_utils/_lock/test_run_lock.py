@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_lock
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _run_lock
 
 
 def test_second_run_is_refused_while_the_first_one_runs(tmp_path: Path) -> None:
@@ -47,7 +47,7 @@ def test_one_of_two_simultaneous_runs_is_refused(tmp_path: Path, monkeypatch: py
         time.sleep(0.05)  # gives the other run time to read the lock
         return str(process)
 
-    monkeypatch.setattr(_run_lock, "_started", started)
+    monkeypatch.setattr(_run_lock, "started", started)
     with ThreadPoolExecutor() as pool:
         words = list(pool.map(lambda process: _run_lock.acquire(tmp_path, process=process), [101, 102]))
     assert sorted(bool(word) for word in words) == [False, True]

@@ -1,0 +1,29 @@
+---
+# Installs a systemd timer on the control node, which runs the playbook backup every day. Needs root on the control node:
+# ansible-playbook -i INVENTORY quorate.kubernetes.schedule_backup --become
+# -e pki_backup_timer=false removes the timer.
+- name: Check the inventory
+  hosts: localhost:all
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Check the inventory
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: check
+      vars:
+        __cluster_needs: localhost
+
+- name: Make backups from the control node
+  hosts: localhost
+  connection: local
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  vars:
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
+  tasks:
+    - name: Install the timer
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.pki
+        tasks_from: backup_timer

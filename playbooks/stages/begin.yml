@@ -1,0 +1,38 @@
+---
+# With __cluster_lock: false, other runs may work on the cluster meanwhile.
+- name: Check the inventory
+  # localhost, so that an inventory without hosts is an error too. all, so that the check also runs with a limit.
+  hosts: localhost:all
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  vars:
+    __cluster_updates_records: true
+  tasks:
+    - name: Check the inventory
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: check
+
+    - name: Take the lock of the cluster, and read its records
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: lock
+
+- name: Use the records of the cluster, if those of the control node were outdated
+  hosts: "{{ ['localhost', 'all'] if lookup('quorate.kubernetes.plan', 'has_outdated_records') else [] }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Check the inventory again
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: check
+      vars:
+        __cluster_run: "{{ cluster_topology.run }}"
+
+    - name: Ask the spares too that have become members
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: lock

@@ -1,0 +1,48 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action plugin of the module cluster_records."""
+
+from __future__ import annotations
+
+import dataclasses
+import time
+from collections.abc import Mapping
+from typing import Any, ClassVar
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import wait_until
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _folder, _keeper
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document, _files, _memory
+
+WAIT_SECONDS = 15
+
+
+class ActionModule(_decision.DecisionAction):
+    """Hand the records to the keepers of the lock, and wait until they have sent them."""
+
+    ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {"backup": {"type": "str", "choices": ["none", "snapshot", "whole"], "default": "none"}}
+
+    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        lock = _folder.of_this_run()
+        if self._task.check_mode or not lock.claim() or not _memory.read().secrets:
+            return {"records": []}
+        try:
+            own = _document.Document(records=_files.advance(task_vars["cluster_topology"]["directory"]))
+        except _local.LocalError as error:
+            raise _decision.Refused(str(error)) from error
+        with _memory.changing() as memory:
+            new = _document.merged(memory.found, own)
+            if memory.checked and memory.stages != new.rotation["stages"]:
+                new = dataclasses.replace(new, rotation={"number": new.rotation["number"] + 1, "stages": memory.stages})
+            if arguments["backup"] != "none":
+                new = dataclasses.replace(new, backup={"time": int(time.time()), "keys": arguments["backup"] == "whole"})
+            memory.found = new
+        # A control node with the former key has to learn that it is being replaced.
+        is_replaced = new.rotation["stages"].get(_rotation.SERVICE_ACCOUNT, {}).get("stage") in (_rotation.USE, _rotation.DROP)
+        lock.offer(_document.signed(new, secret=memory.secrets[-1 if is_replaced else 0]), replaces_foreign=memory.checked)
+        held = set(lock.hosts()).difference(lock.missing())
+        wait_until(lambda: all(map(lock.has_seen_offer, held)), timeout=WAIT_SECONDS, poll=_keeper.POLL_SECONDS)
+        return {"records": sorted(new.records)}

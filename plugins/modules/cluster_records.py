@@ -1,0 +1,43 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: cluster_records
+short_description: Store the records of a cluster on its masters and members of etcd
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - These are the replaced members, expelled hosts, found addresses and pinned digests, the stage of a rotation, and the time of the last backup.
+  - They go to the hosts on which the run holds the lock. M(quorate.kubernetes.cluster_lock) reads them at the start of a run.
+  - It never reports a change, because the task that has changed a record does. In check mode it does nothing.
+extends_documentation_fragment:
+  - quorate.kubernetes._attributes
+  - quorate.kubernetes._attributes.action
+  - quorate.kubernetes._internal
+options:
+  backup:
+    description:
+      - What this run has saved. V(whole) is a snapshot with the CAs and keys.
+    type: str
+    choices: [none, snapshot, whole]
+    default: none
+"""
+
+EXAMPLES = r"""
+- name: Store the records in the cluster
+  quorate.kubernetes.cluster_records:
+  run_once: true
+"""
+
+RETURN = r"""
+records:
+  description: The files of the records that the cluster has. Empty in check mode, and if the run has no lock.
+  returned: success
+  type: list
+  elements: str
+  sample: [artifacts.lock.txt]
+"""

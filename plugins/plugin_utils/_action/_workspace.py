@@ -1,0 +1,31 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: refuses new CAs and keys in a folder that is thrown away after the job."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+
+
+def refuse(directory: str, variables: Mapping[str, Any], *, allowed: bool) -> None:
+    if allowed or variables.get("ansible_check_mode") or (variables.get("cluster_topology") or {}).get("remote"):
+        return
+    workspaces = {
+        "AWX": "awx_job_id" in variables and "/runner",
+        "GitHub Actions": os.environ.get("GITHUB_WORKSPACE"),
+        "GitLab CI": os.environ.get("CI_PROJECT_DIR"),
+        "Jenkins": os.environ.get("JENKINS_URL") and os.environ.get("WORKSPACE"),
+    }
+    for system, workspace in workspaces.items():
+        if workspace and Path(directory).resolve().is_relative_to(Path(workspace).resolve()):
+            raise _authority.AuthorityError(
+                f"Nothing was changed. This run would write CAs or keys to {directory}, which is lost with the workspace of {system}. Set "
+                "cluster_remote, or run this once from a machine that keeps the folder. If the job saves it, or if the cluster is only a test, "
+                "set pki_allow_workspace to true."
+            )

@@ -1,0 +1,50 @@
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _replacement
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records._revision import PINS, advanced, entries, of, updated
+
+FIRST = advanced("1  a\n")
+SECOND = advanced(FIRST + "2  b\n")
+WITHOUT_A = advanced(SECOND.replace("1  a\n", ""))
+
+
+def test_only_other_entries_make_a_revision():
+    assert [of(text).number for text in ("1  a\n", FIRST, SECOND, WITHOUT_A)] == [0, 1, 2, 3]
+    for text in (SECOND, SECOND + "# a note\n\n", SECOND.replace("\n", "\r\n")):
+        assert advanced(text) == text
+
+
+@pytest.mark.parametrize(
+    ("ours", "theirs", "result"),
+    [
+        pytest.param("", SECOND, ["1 a", "2 b"], id="missing"),
+        pytest.param(FIRST, SECOND, ["1 a", "2 b"], id="stale"),
+        pytest.param(SECOND, WITHOUT_A, ["2 b"], id="stale, with a line that was removed"),
+        pytest.param(SECOND.replace("2  b\n", ""), SECOND, ["1 a"], id="a line removed on purpose"),
+        pytest.param(SECOND, FIRST, ["1 a", "2 b"], id="the host has missed a run"),
+        pytest.param(FIRST + "3  c\n", SECOND, ["1 a", "2 b", "3 c"], id="stale, with a new line"),
+        pytest.param("9  a\n3  c", SECOND, ["1 a", "2 b", "3 c"], id="never stored"),
+        pytest.param(advanced(FIRST + "3  c\n"), SECOND, ["1 a", "2 b", "3 c"], id="side by side"),
+    ],
+)
+def test_stale_record_is_updated_and_an_edit_counts(ours, theirs, result):
+    new = updated(PINS, ours=ours, theirs=theirs)
+    assert entries(new) == result
+    assert updated(PINS, ours=new, theirs=theirs) == new
+
+
+def test_older_inventory_keeps_a_replacement_unless_it_was_cancelled():
+    one = _replacement.Replacement("e2", "s1", "2026-11-21T12:00:00Z")
+    ours = advanced(_replacement.render([one]))
+    cancelled = advanced(ours.replace(f"{one}\n", ""))
+    assert entries(updated(_replacement.FILE, ours=ours, theirs=cancelled)) == []
+    assert entries(updated(_replacement.FILE, ours=ours, theirs=cancelled + _replacement.render([], settled=[one]))) == [str(one)]
+    back = _replacement.Replacement("s1", "e2", "2026-12-01T12:00:00Z")
+    assert entries(updated(_replacement.FILE, ours=ours, theirs=cancelled + _replacement.render([], settled=[one, back]))) == []
+
+
+def test_stale_line_does_not_bring_back_a_lifted_denial():
+    line = "w1 expelled at 2026-01-01T00:00:00Z, its certificates end by {}-01-01T00:00:00Z"
+    assert entries(updated("expelled_hosts.txt", ours=line.format(2027), theirs=advanced(line.format(2026)))) == [line.format(2026)]
