@@ -18,7 +18,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _observe, _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _observe, _plan, _timer_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _node_plan, _object_record
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
@@ -142,7 +142,7 @@ class Host:
             *(_model.File(path, text, "0700") for path, text in given["files"].items()),
             *(_model.File(*one, "0600") for one in texts.items()),
         ]
-        link = f"{units}/timers.target.wants/{name}.timer"
+        (link,) = _timer_plan.links(f"{name}.timer", given["timer"])
         if not given.get("_ansible_check_mode"):
             for file in files:
                 self._write(file)
