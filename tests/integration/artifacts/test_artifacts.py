@@ -183,6 +183,7 @@ class Site:
             "hosts": {name: {"kinds": list(kinds)}},
             "versions": VERSIONS,
             "binaries": {"kubernetes": f"{self.folder}/{name}/kubernetes/1"},
+            "directory": str(self.folder / "inventory"),
         }
         common = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable, "ansible_remote_tmp": f"{self.folder}/tmp"}
         self.hosts[name] = {**common, "cluster_topology": topology, **variables}
