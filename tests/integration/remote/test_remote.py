@@ -21,6 +21,7 @@ PASSPHRASE = "only a test of passphrases"
 OWNER = {"name": "kubernetes", "masters": ["192.0.2.1", "192.0.2.2"]}
 KEY, RECORD, PINS = "pki/etcd/ca.key", "etcd_replaced.txt", "artifacts.lock.txt"
 PIN = f"{'0' * 64}  "
+OLDER, NEWER = (f"m{number} replaced by s1 at 2026-11-21T12:00:00Z\n" for number in (1, 2))
 
 
 @pytest.fixture
@@ -53,7 +54,7 @@ def content(state):
 @pytest.fixture
 def anna(store):
     state = control_node(
-        store, "anna", {KEY: "first key", "pki/etcd/next/key": "next", "pki/etcd/sign": "", RECORD: "new\n", PINS: f"{PIN}a\n"}
+        store, "anna", {KEY: "first key", "pki/etcd/next/key": "next", "pki/etcd/sign": "", RECORD: OLDER, PINS: f"{PIN}a\n"}
     )
     fetch(state)
     state.send()
@@ -66,18 +67,18 @@ def test_empty_folder_gets_all_and_follows_changes(store, anna):
     assert [(bert.folder / name).stat().st_mode & 0o777 for name in (KEY, "pki/etcd", "pki/etcd/sign")] == [0o600, 0o700, 0o700]
     shutil.rmtree(anna.pki / "etcd/next")
     edit(anna, {KEY: "second key"}).send()
-    _files.write(str(bert.folder), RECORD, "newer\n")
+    _files.write(str(bert.folder), RECORD, NEWER)
     with pytest.raises(RemoteError, match="Another run has changed"):
         bert.send()
     fetch(bert)
-    assert (content(bert), bert.changed()) == ({**content(anna), RECORD: "newer\n"}, [RECORD])
+    assert (content(bert), bert.changed()) == ({**content(anna), RECORD: NEWER}, [RECORD])
     assert not (bert.pki / "etcd/next").exists()
     assert [path.read_bytes()[:15] for path in store.rglob("*.*")] == [b"$ANSIBLE_VAULT;"] * 2
 
 
 def test_stale_checkout_undoes_no_record_and_keeps_its_pins(store, anna):
     bert = control_node(store, "bert", {RECORD: (anna.folder / RECORD).read_text(), PINS: f"{PIN}b\n"})
-    _files.write(str(anna.folder), RECORD, "newer\n")
+    _files.write(str(anna.folder), RECORD, NEWER)
     anna.send()
     assert fetch(bert) == []
     assert content(bert) == {**content(anna), PINS: f"{PIN}a\n{PIN}b\n"}
