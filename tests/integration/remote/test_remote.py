@@ -164,6 +164,7 @@ def test_snapshots_are_kept_and_the_latest_comes_back(store, tmp_path):
     assert {path.name: path.read_bytes() for path in (tmp_path / "back").iterdir()} == {new.name: new.read_bytes()}
 
 
+@pytest.mark.long
 def test_runs_in_empty_folders(store, tmp_path):
     cluster = Cluster(tmp_path / "played", masters=1)
     cluster.add_workers(1)
@@ -180,7 +181,7 @@ def test_runs_in_empty_folders(store, tmp_path):
     cluster.change("m1", fails=[])
     run = in_empty_folder("site").ok()
     assert "certificates" not in {module for _name, module, _arguments in run.calls}
-    (cluster.inventory / "pki/etcd/ca.crt").unlink()
+    (cluster.inventory / "pki/encryption/keys.json").unlink()
     archives = sorted(store.rglob("*"))
     assert (cluster.playbook("site").code, sorted(store.rglob("*"))) == (2, archives)
     store.rename(store.with_name("away"))
