@@ -9,12 +9,7 @@
   vars:
     __cluster_updates_records: true
   tasks:
-    - name: Check the inventory
-      ansible.builtin.import_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: check
-
-    - name: Take the lock of the cluster, and read its records
+    - name: Check the inventory, take the lock of the cluster, and read its records
       ansible.builtin.import_role:
         name: quorate.kubernetes.cluster
         tasks_from: lock
@@ -25,14 +20,9 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Check the inventory again
-      ansible.builtin.include_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: check
-      vars:
-        __cluster_run: "{{ cluster_topology.run }}"
-
-    - name: Ask the spares too that have become members
+    - name: Check the inventory again, and ask the spares too that have become members
       ansible.builtin.include_role:
         name: quorate.kubernetes.cluster
         tasks_from: lock
+      vars:
+        __cluster_run: "{{ cluster_topology.run }}"

@@ -15,6 +15,7 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import time_stamp, try_lock
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import wait_until
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
@@ -82,7 +83,7 @@ class ActionModule(_host_action.HostAction):
         claim = folder.claim()
         if not claim:
             chosen = set(task_vars["ansible_play_hosts_all"]).intersection(cluster.inventory)
-            run = f"{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}-{secrets.token_hex(4)}"
+            run = f"{time_stamp()}-{secrets.token_hex(4)}"
             claim = _claim.Claim(run, _holder.of_this_run(task_vars), sorted(chosen) if chosen <= set(cluster.only_workers) else ())
         # The playbook heal asks again, with other members.
         folder.begin(claim, hosts=cluster.lock)
@@ -169,12 +170,10 @@ class ActionModule(_host_action.HostAction):
     def _release(self, folder: _folder.Folder, _arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         if self._task.check_mode or not folder.claim():
             return {}
-        lost = set(task_vars["ansible_play_hosts_all"]).difference(task_vars["ansible_play_hosts"])
-        folder.note(absent=sorted({*lost, *_run_plan.left_out(task_vars)}))
-        held = set(folder.hosts()).difference(folder.missing())
+        folder.note(absent=sorted({*_run_plan.lost(task_vars), *_run_plan.left_out(task_vars)}))
         with contextlib.ExitStack() as files:
-            keepers = [files.enter_context(folder.keeper(host).open("rb")) for host in held]
+            keepers = [files.enter_context(folder.keeper(host).open("r+b")) for host in folder.held()]
             shutil.rmtree(folder.path, ignore_errors=True)
             # A CI job may end all processes as soon as Ansible has ended.
-            wait_until(lambda: not any(map(_keeper.is_alive, keepers)), timeout=RELEASE_SECONDS, poll=_keeper.POLL_SECONDS)
+            wait_until(lambda: all(map(try_lock, keepers)), timeout=RELEASE_SECONDS, poll=_keeper.POLL_SECONDS)
         return {}

@@ -43,6 +43,6 @@ class ActionModule(_decision.DecisionAction):
         # A control node with the former key has to learn that it is being replaced.
         is_replaced = new.rotation["stages"].get(_rotation.SERVICE_ACCOUNT, {}).get("stage") in (_rotation.USE, _rotation.DROP)
         lock.offer(_document.signed(new, secret=memory.secrets[-1 if is_replaced else 0]), replaces_foreign=memory.checked)
-        held = set(lock.hosts()).difference(lock.missing())
+        held = lock.held()
         wait_until(lambda: all(map(lock.has_seen_offer, held)), timeout=WAIT_SECONDS, poll=_keeper.POLL_SECONDS)
         return {"records": sorted(new.records)}

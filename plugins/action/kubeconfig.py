@@ -12,6 +12,7 @@ from typing import Any, Optional
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import time_stamp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
@@ -55,7 +56,7 @@ class ActionModule(ActionBase):
         wanted, reasons = _plan(arguments, store, path)
         other = _kubeconfig.other_cluster(wanted, _local.read(path), store.known(AUTHORITY)) if reasons else ""
         # Ansible does not read files as inventory whose name ends with .bak.
-        backup = f"{path}.backup-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}.bak"
+        backup = f"{path}.backup-{time_stamp()}.bak"
         if reasons and not self._task.check_mode:
             store.check_signer(AUTHORITY, store.certificate_for_clients(AUTHORITY))
             # Ansible can run this task for several hosts at once. Only the first one writes the file.

@@ -13,6 +13,7 @@ from typing import Any, Optional
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import time_stamp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _reset_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
@@ -23,8 +24,7 @@ ARGUMENT_SPEC: dict[str, Any] = {"paths": {"type": "list", "elements": "path", "
 def backup_names(paths: Iterable[str], *, now: float) -> dict[str, str]:
     """New name for each existing path. Ansible does not read files as inventory whose name ends with .bak."""
     there = _reset_plan.outermost(os.path.abspath(path) for path in paths if os.path.lexists(path))
-    stamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(now))
-    return {path: _free(f"{path}.backup-{stamp}", ".bak") for path in there}
+    return {path: _free(f"{path}.backup-{time_stamp(now)}", ".bak") for path in there}
 
 
 def _free(name: str, ending: str) -> str:

@@ -66,9 +66,9 @@ class Pipeline:
         for name, path in self._paths(texts).items():
             _local.write_private(path, texts[name].encode())
         verdict = _verdict(plan)
-        lost = set(self._task_vars["ansible_play_hosts_all"]).difference(self._task_vars["ansible_play_hosts"])
-        # With lost hosts, the exit code says so. A failed task would hide that.
-        if self._settings["fail_on_drift"] and plan["result"] != _plan_file.NO_DRIFT and not (lost or _run_plan.left_out(self._task_vars)):
+        absent = _run_plan.lost(self._task_vars) or _run_plan.left_out(self._task_vars)
+        # With absent hosts, the exit code says so. A failed task would hide that.
+        if self._settings["fail_on_drift"] and plan["result"] != _plan_file.NO_DRIFT and not absent:
             raise _decision.Refused(f"{verdict} The run fails because of cluster_plan_fail_on_drift.")
         self._display(verdict)
         return {"result": plan["result"]}

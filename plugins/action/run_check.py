@@ -105,8 +105,6 @@ class ActionModule(_decision.DecisionAction):
         plan = dataclasses.replace(plan, changes=changes)
         if steps := missing(plan, task_vars["cluster_topology"], task_vars["hostvars"]):
             raise _decision.Refused(_verify.report(steps))
-        # Ansible has dropped the hosts that were unreachable.
-        lost = set(task_vars["ansible_play_hosts_all"]).difference(task_vars["ansible_play_hosts"])
-        if absent := sorted({*_run_plan.left_out(task_vars), *lost.intersection(plan.cluster.hosts)}):
+        if absent := sorted({*_run_plan.left_out(task_vars), *_run_plan.lost(task_vars).intersection(plan.cluster.hosts)}):
             self._display.display(f"The run has done its plan on all hosts but {show_hosts(absent, most=SHOWN_ABSENT)}.")
         return {"verified": list(plan.changes.verify), "left_out": absent}

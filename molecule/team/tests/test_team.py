@@ -26,6 +26,7 @@ from tests.cluster.playbook import Run, assert_ok, assert_unchanged, environment
 from tests.cluster.power import PowerSupply
 from tests.cluster.ssh import free_port, is_listening
 from tests.cluster.wait import wait_until
+from tests.runner import prepare_job
 
 MASTERS = ["m1", "m2", "m3"]
 SECRETS = "/api/v1/namespaces/default/secrets"
@@ -79,14 +80,10 @@ class ControlNode:
         folder = Path(tempfile.mkdtemp(dir=self.folder))
         shutil.copytree(self.folder / "inventory/group_vars", folder / "inventory/group_vars")
         shutil.copy(self.folder / "inventory/hosts.yml", folder / "inventory")
-        playbook = f"- import_playbook: quorate.kubernetes.{name}"
-        for path, text in {"project/job.yml": playbook, "env/cmdline": " ".join(options), "env/extravars": json.dumps(variables)}.items():
-            (folder / path).parent.mkdir(exist_ok=True)
-            (folder / path).write_text(text)
-        (folder / "empty.cfg").touch()
-        settings = {"ANSIBLE_CONFIG": str(folder / "empty.cfg"), "ANSIBLE_COLLECTIONS_PATH": str(install_collection(folder).parent)}
+        playbook, inventory = f"- import_playbook: quorate.kubernetes.{name}", folder / "inventory/hosts.yml"
+        command, settings = prepare_job(folder, playbook, inventory=inventory, options=" ".join(options), variables=variables)
+        settings["ANSIBLE_COLLECTIONS_PATH"] = str(install_collection(folder).parent)
         settings.update(ANSIBLE_NOCOLOR="1", CI_PROJECT_DIR=str(folder), HOME=os.environ["HOME"], PATH=os.environ["PATH"])
-        command = ["ansible-runner", "run", folder, "--playbook=job.yml", f"--inventory={folder}/inventory/hosts.yml"]
         done = subprocess.run(command, env=settings, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
         return Run(done.returncode, done.stdout + done.stderr)
 

@@ -69,7 +69,7 @@ class Digests:
         known = self._known.get(path)
         if known and known[:4] == key:
             return str(known[4])
-        digest = _sha256(path)
+        digest = sha256_of(path)
         # The kernel's timestamps are coarse: another change right after this one could keep the same ctime. Do not cache the digest yet.
         if time.time_ns() - status.st_ctime_ns > 50_000_000:
             self._known[path] = [*key, digest]
@@ -90,7 +90,7 @@ class Digests:
             self._dirty = False
 
 
-def _sha256(path: str) -> str:
+def sha256_of(path: str) -> str:
     digest = hashlib.sha256()
     with open(path, "rb") as file:
         for block in iter(lambda: file.read(1 << 20), b""):
@@ -111,7 +111,7 @@ def file_state(path: str, digests: Digests | None = None) -> FileState | None:
     if not stat.S_ISREG(status.st_mode):
         raise _host.HostError(f"{path} must be a regular file, but it is something else. Move it away and run again.")
     return FileState(
-        digest=(digests.of(path) if digests else _sha256(path)),
+        digest=(digests.of(path) if digests else sha256_of(path)),
         mode=f"{stat.S_IMODE(status.st_mode):04o}",
         owner=_users.user_name(status.st_uid),
         group=_users.group_name(status.st_gid),
@@ -338,8 +338,13 @@ def _back_up_content(path: str) -> str:
     return target
 
 
+def time_stamp(now: float | None = None) -> str:
+    """A time for the name of a file. Such names sort by their time."""
+    return time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(now))
+
+
 def _backup_path(path: str, *, folder: str) -> str:
-    target = first = os.path.join(folder, f"{os.path.basename(path)}.backup-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}")
+    target = first = os.path.join(folder, f"{os.path.basename(path)}.backup-{time_stamp()}")
     number = 0
     while os.path.lexists(target):
         number += 1

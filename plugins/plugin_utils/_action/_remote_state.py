@@ -38,7 +38,7 @@ def fetch(read: _inventory_reader.Read, *, folder: str) -> tuple[dict[str, Any],
         if not passphrase:
             raise _client.RemoteError(_state.NO_PASSPHRASE)
         try:
-            names, warnings = state.names(), state.fetch()
+            names, warnings = state.fetch()
         except _client.Unavailable as error:
             # A cluster has to be repaired also while its remote is down. Its hosts show whether the CAs are outdated.
             if not state.is_known():

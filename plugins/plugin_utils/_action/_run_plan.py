@@ -37,6 +37,11 @@ def left_out(variables: Mapping[str, Any]) -> list[str]:
     return _decide.left_out(failed, only_workers=set(cluster["only_workers"]), most=cluster["may_leave_out"])
 
 
+def lost(variables: Mapping[str, Any]) -> set[str]:
+    """The hosts of the play that Ansible has dropped, because they failed or were unreachable."""
+    return set(variables["ansible_play_hosts_all"]).difference(variables["ansible_play_hosts"])
+
+
 def remaining(hosts: Iterable[Any], variables: Mapping[str, Any]) -> list[Any]:
     """Some hosts, without those that are left out."""
     absent = left_out(variables)

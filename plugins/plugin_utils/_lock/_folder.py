@@ -87,6 +87,9 @@ class Folder:
         lapsed = {host: one for host, one in found.items() if not 0 <= time.time() - one.get("granted", 0) < _claim.TRUSTED_SECONDS}
         return {host: one.get("cause") or "the claim was not renewed" for host, one in lapsed.items()}
 
+    def held(self) -> set[str]:
+        return set(self.hosts()).difference(self.missing())
+
     def _read(self, name: str) -> dict[str, Any]:
         try:
             return dict(json.loads((self.path / name).read_text("utf-8")))

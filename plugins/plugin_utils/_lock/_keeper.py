@@ -101,12 +101,3 @@ class Keeper:
         events.seek(0)
         found = [json.loads(line) for line in events if line.endswith(b"\n")]
         return _history.record(self._claim, found, over=over, now=_run_lock.now())
-
-
-def is_alive(file: IO[bytes]) -> bool:
-    """Whether the keeper of this open file still runs."""
-    try:
-        fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
-    except BlockingIOError:
-        return True
-    return False

@@ -8,10 +8,10 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import os
-import time
 from collections.abc import Callable, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import time_stamp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _expulsion, _record, _replacement
@@ -54,7 +54,7 @@ def update(folder: str, theirs: Mapping[str, str], *, source: str) -> Update:
             before, after = set(_revision.entries(ours)), set(_revision.entries(new))
             try:
                 if before - after and _revision.is_edited(ours):
-                    copy = f".{name}.backup-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}"
+                    copy = f".{name}.backup-{time_stamp()}"
                     _write(folder, copy, ours)
                     found.warnings.append(
                         f"{name} was older than that of {source}, and is up to date now. If you have edited it, do that again. "

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import hashlib
 import os
 import re
 import subprocess
@@ -16,6 +15,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._unit_arguments import scalar
 
@@ -69,7 +69,7 @@ class Remote:
         part = self._at(name + PART)
         try:
             self._run("copyto", "--ignore-times", str(path), part)
-            if self._run("hashsum", "sha256", "--download", part).split()[:1] != [_sha256(path).encode()]:
+            if self._run("hashsum", "sha256", "--download", part).split()[:1] != [_files.sha256_of(str(path)).encode()]:
                 raise RemoteError(f"{self.path} has returned other bytes for {name} than it was sent.")
             self._run("moveto", part, self._at(name))
         except RemoteError:
@@ -115,8 +115,3 @@ class Remote:
                 errors = errors.replace(scalar(value), "(secret)")
         # The last entry of its log, which may have several lines.
         return one_line(re.split(r"(?m)^\d{4}/\d\d/\d\d [\d:]{8} ", errors)[-1]).rstrip(".")
-
-
-def _sha256(path: Path) -> str:
-    with path.open("rb") as file:
-        return hashlib.file_digest(file, "sha256").hexdigest()

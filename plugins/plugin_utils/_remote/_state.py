@@ -14,11 +14,11 @@ import json
 import os
 import re
 import secrets
-import time
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import time_stamp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files as _records
@@ -33,6 +33,10 @@ OWNER = ".remote-owner.json"
 BASE = ".quorate-remote.json"
 
 NO_PASSPHRASE = "cluster_remote needs pki_archive_passphrase or pki_passphrase in every run, because the CAs and keys are encrypted there."
+
+
+def _newest(names: list[str]) -> str:
+    return max(filter(NAME.fullmatch, names), default="")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -65,9 +69,29 @@ class State:
         parts = [name for name in PARTS if local.get(name) != base.get("digests", {}).get(name)]
         return [*parts, *([OWNER] if base.get("owner") != self.owner else [])] if PKI in local else []
 
-    def names(self) -> list[str]:
+    def fetch(self) -> tuple[list[str], list[str]]:
+        """Take what others have changed from the newest archive. Returns the files of the remote, and warnings."""
+        with _local.locked(str(self.folder / f"{BASE}.lock")):
+            names = self._names()
+            return names, self._fetch(names, may_take_keys=True)
+
+    def send(self) -> str:
+        """Store the state as the next archive, and return its name."""
+        with _local.locked(str(self.folder / f"{BASE}.lock")):
+            # A run on other workers may have sent its records meanwhile.
+            names = self._names()
+            if (former := _newest(names)) != self._base().get("name"):
+                self._fetch(names, may_take_keys=False)
+            _records.advance(str(self.folder))
+            number, files = int(found[1]) + 1 if (found := NAME.fullmatch(former)) else 1, self._files()
+            name = f"state/{number:06}-{time_stamp()}-{secrets.token_hex(2)}.vault"
+            packed = _archive.packed({**files, OWNER: json.dumps(self.owner).encode()}, below="")
+            self.remote.write(name, _authority.encrypted(packed, self.passphrase))
+            self._save_base(name, _state_plan.digests(files), owner=self.owner)
+            return name
+
+    def _names(self) -> list[str]:
         """The files of the remote. Raises an error if it lacks the archive that this folder has seen there, as when it is not mounted."""
-        # The base first: another process of this folder may send an archive in between.
         seen, names = self._base().get("name"), self.remote.names()
         if seen and seen not in names and not self.take_over:
             raise _client.Unavailable(
@@ -76,36 +100,15 @@ class State:
             )
         return names
 
-    def fetch(self) -> list[str]:
-        """Take what others have changed from the newest archive. Returns warnings."""
-        with _local.locked(str(self.folder / f"{BASE}.lock")):
-            return self._fetch(self._newest(), may_take_keys=True)
-
-    def send(self) -> str:
-        """Store the state as the next archive, and return its name."""
-        with _local.locked(str(self.folder / f"{BASE}.lock")):
-            # A run on other workers may have sent its records meanwhile.
-            if (former := self._newest()) != self._base().get("name"):
-                self._fetch(former, may_take_keys=False)
-            _records.advance(str(self.folder))
-            number, files = int(found[1]) + 1 if (found := NAME.fullmatch(former)) else 1, self._files()
-            name = f"state/{number:06}-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}-{secrets.token_hex(2)}.vault"
-            packed = _archive.packed({**files, OWNER: json.dumps(self.owner).encode()}, below="")
-            self.remote.write(name, _authority.encrypted(packed, self.passphrase))
-            self._save_base(name, _state_plan.digests(files), owner=self.owner)
-            return name
-
-    def _newest(self) -> str:
-        return max(filter(NAME.fullmatch, self.names()), default="")
-
-    def _fetch(self, name: str, *, may_take_keys: bool) -> list[str]:
+    def _fetch(self, names: list[str], *, may_take_keys: bool) -> list[str]:
+        name = _newest(names)
         theirs = self._open(name) if name else {}
         owner = json.loads(theirs.get(OWNER, b"{}"))
         if owner and not self.take_over:
             self._check_owner(owner)
         ours, base, remote = self._files(), self._base(), _state_plan.digests(theirs)
         # If the remote has lost archives, the keys of this folder are the newer ones.
-        has_lost = self.take_over and base.get("name") and base["name"] not in self.remote.names()
+        has_lost = self.take_over and base.get("name") and base["name"] not in names
         known = remote if has_lost else base.get("digests", {})
         keys = _state_plan.keys(local=_state_plan.digests(ours).get(PKI), base=known.get(PKI), remote=remote.get(PKI))
         if keys == "conflict":

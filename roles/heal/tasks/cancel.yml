@@ -1,16 +1,11 @@
 ---
-- name: Take the lock of the inventory
-  ansible.builtin.include_role:
-    name: quorate.kubernetes.cluster
-    tasks_from: check
-  vars:
-    __cluster_lock: true
-    __cluster_run: "{{ cluster_topology.run }}"
-
-- name: Take the lock of the cluster
+- name: Take the lock
   ansible.builtin.include_role:
     name: quorate.kubernetes.cluster
     tasks_from: lock
+  vars:
+    __cluster_lock: true
+    __cluster_run: "{{ cluster_topology.run }}"
 
 # Ask again, because another run may have finished a replacement before this one took the lock.
 - name: Query the members again

@@ -7,19 +7,14 @@
   run_once: true
   register: heal_spares
 
-- name: Take the lock of the inventory, and compute the topology with the spares
+- name: Take the lock, and compute the topology with the spares
   ansible.builtin.include_role:
     name: quorate.kubernetes.cluster
-    tasks_from: check
+    tasks_from: lock
   vars:
     __cluster_lock: true
     __cluster_replaced: "{{ heal_spares.pairs }}"
     __cluster_run: "{{ cluster_topology.run }}"
-
-- name: Take the lock of the cluster
-  ansible.builtin.include_role:
-    name: quorate.kubernetes.cluster
-    tasks_from: lock
 
 - name: Decide which spares join, and which API servers get their addresses
   ansible.builtin.import_role:

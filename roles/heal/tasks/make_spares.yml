@@ -1,18 +1,13 @@
 ---
-- name: Take the lock of the inventory
+- name: Take the lock
   ansible.builtin.include_role:
     name: quorate.kubernetes.cluster
-    tasks_from: check
+    tasks_from: lock
   vars:
     __cluster_lock: true
     __cluster_run: "{{ cluster_topology.run }}"
 
-- name: Take the lock of the cluster
-  ansible.builtin.include_role:
-    name: quorate.kubernetes.cluster
-    tasks_from: lock
-
-# The first task has begun a new plan.
+# The task before has begun a new plan.
 - name: Put the decision into the plan again
   ansible.builtin.import_tasks: plan.yml
 

@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
 from tests.bench.played.host import KEY, Host
 from tests.bench.played.server import serve
+from tests.runner import prepare_job
 
 ROOT = Path(__file__).resolve().parents[3]
 MINORS = ("1.36", "1.37")
@@ -124,17 +125,12 @@ class Cluster:
         """Run the text of a playbook with ansible-runner, in a new folder that has only the inventory and pki, and no ansible.cfg."""
         shutil.copytree(self.inventory / "pki", folder / "inventory/pki")
         inventory = self._write_inventory(folder / "inventory")
-        for name, text in {"project/job.yml": playbook, "env/cmdline": options, "env/extravars": json.dumps(variables)}.items():
-            (folder / name).parent.mkdir(exist_ok=True)
-            (folder / name).write_text(text)
-        (folder / "empty.cfg").touch()
-        settings = {
-            "ANSIBLE_CONFIG": str(folder / "empty.cfg"),
+        command, settings = prepare_job(folder, playbook, inventory=inventory, options=options, variables=variables)
+        settings |= {
             "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"),
             "PATH": f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}",
         }
-        arguments = ["run", folder, "--playbook=job.yml", f"--inventory={inventory}", "--ident=job"]
-        return self._execute([sys.executable, "-m", "ansible_runner", *arguments], settings)
+        return self._execute(command, settings)
 
     def _write_inventory(self, folder: Path) -> Path:
         groups = {name: {"hosts": hosts} for name, hosts in self.groups.items()}

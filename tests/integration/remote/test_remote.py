@@ -44,7 +44,8 @@ def edit(state, files):
 
 
 def fetch(state, *, take_over=False):
-    return dataclasses.replace(state, take_over=take_over).fetch()
+    _names, warnings = dataclasses.replace(state, take_over=take_over).fetch()
+    return warnings
 
 
 def content(state):

@@ -89,8 +89,8 @@ class DigestCounter:
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch) -> None:
         self.times = 0
-        self._original: Callable[[str], str] = _files._sha256
-        monkeypatch.setattr(_files, "_sha256", self)
+        self._original: Callable[[str], str] = _files.sha256_of
+        monkeypatch.setattr(_files, "sha256_of", self)
 
     def __call__(self, path: str) -> str:
         self.times += 1
