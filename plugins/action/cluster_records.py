@@ -14,7 +14,6 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host imp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _folder, _keeper
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document, _files, _memory
 
 WAIT_SECONDS = 15
@@ -40,9 +39,7 @@ class ActionModule(_decision.DecisionAction):
             if arguments["backup"] != "none":
                 new = dataclasses.replace(new, backup={"time": int(time.time()), "keys": arguments["backup"] == "whole"})
             memory.found = new
-        # A control node with the former key has to learn that it is being replaced.
-        is_replaced = new.rotation["stages"].get(_rotation.SERVICE_ACCOUNT, {}).get("stage") in (_rotation.USE, _rotation.DROP)
-        lock.offer(_document.signed(new, secret=memory.secrets[-1 if is_replaced else 0]), replaces_foreign=memory.checked)
+        lock.offer(memory.signed(), replaces_foreign=memory.checked)
         held = lock.held()
         wait_until(lambda: all(map(lock.has_seen_offer, held)), timeout=WAIT_SECONDS, poll=_keeper.POLL_SECONDS)
         return {"records": sorted(new.records)}

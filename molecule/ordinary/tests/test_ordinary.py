@@ -123,9 +123,10 @@ def test_site_finds_names_and_addresses(play, company, hosts, addresses):
 def test_addresses_stay_without_the_record(play, company, hosts):
     recorded = (company / RECORD).read_text()
     (company / RECORD).unlink()
-    assert_unchanged(assert_ok(play("site", f"--limit={W1}")))
-    assert (company / RECORD).read_text() == recorded
-    (company / RECORD).unlink()
+    for arguments in (["site", f"--limit={W1}"], ["status"]):
+        assert_unchanged(assert_ok(play(*arguments)))
+        assert (company / RECORD).read_text() == recorded
+        (company / RECORD).unlink()
     for host in hosts.values():
         run_command(host, "rm -f /var/lib/quorate/records.json")
     for run in (play("site", f"--limit={W1}"), play("status")):

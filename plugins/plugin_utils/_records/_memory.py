@@ -26,7 +26,7 @@ class Memory:
     """Tasks that change it run once for all hosts.
 
     Attributes:
-        secrets: the first one signs the document, and each verifies it. Empty if there are no keys yet.
+        secrets: of the key for tokens and of the former one. Each verifies a document. Empty if there are no keys yet.
         found: the documents of the hosts, merged.
         answered: the hosts that have returned their document, or that they have none.
         is_outdated: whether records have changed since the topology was computed.
@@ -40,6 +40,11 @@ class Memory:
     is_outdated: bool = False
     checked: bool = False
     stages: Mapping[str, Any] = dataclasses.field(default_factory=dict)
+
+    def signed(self) -> str:
+        """The document for the hosts. A control node with the former key has to learn that it is being replaced, so that key signs until then."""
+        is_replaced = self.found.rotation["stages"].get(_rotation.SERVICE_ACCOUNT, {}).get("stage") in (_rotation.USE, _rotation.DROP)
+        return _document.signed(self.found, secret=self.secrets[-1 if is_replaced else 0])
 
 
 def secrets_of(store: _authority.AuthorityStore) -> list[str]:

@@ -145,6 +145,15 @@ def snapshot_task(store, *options, prefix=(), **arguments):
     return subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, env=environment, check=False)
 
 
+def test_remote_that_lists_but_returns_nothing_counts_as_down(anna, tmp_path, monkeypatch):
+    (program := tmp_path / "rclone").write_text(f'#!/bin/sh\n[ "$1" != cat ] && exec {shutil.which("rclone")} "$@"\n')
+    program.chmod(0o700)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    with pytest.raises(_client.Unavailable, match="'rclone cat' has failed"):
+        fetch(anna)
+    assert anna.is_known()
+
+
 def test_snapshots_are_kept_and_the_latest_comes_back(store, tmp_path):
     names = [f"2026010{day}T000000Z.db" for day in (1, 2, 3)]
     (store / "snapshots").mkdir()
@@ -182,6 +191,8 @@ def test_runs_in_empty_folders(store, tmp_path):
     cluster.change("m1", fails=[])
     run = in_empty_folder("site").ok()
     assert "certificates" not in {module for _name, module, _arguments in run.calls}
+    run = cluster.playbook("reset", "--extra-vars=reset_confirmed=true reset_delete_pki=true")
+    assert (run.code, "would fetch the same CAs from the remote" in run.output) == (2, True), run.output
     (cluster.inventory / "pki/encryption/keys.json").unlink()
     archives = sorted(store.rglob("*"))
     assert (cluster.playbook("site").code, sorted(store.rglob("*"))) == (2, archives)
