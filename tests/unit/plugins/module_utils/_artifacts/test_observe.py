@@ -83,7 +83,7 @@ def test_unchanged_programs_are_not_read_again(tmp_path: Path, monkeypatch: pyte
     digests.remember(path, DIGEST)
     digests.save()
     _observe.add_to_record({path: "0755"})
-    monkeypatch.setattr(_files, "_sha256", lambda path: pytest.fail(f"{path} was read"))
+    monkeypatch.setattr(_files, "sha256_of", lambda path: pytest.fail(f"{path} was read"))
     assert _observe.observe_artifacts() == {path: DIGEST}
 
 
