@@ -16,6 +16,9 @@ ARGS ?=
 INSTALL ?= package
 # The versions of ansible-core for the target playbook-tests: oldest, all, or a list such as "2.19 2.20".
 ANSIBLE ?= $(if $(QUORATE_TEST_SHORT),oldest,all)
+# The tests of that target. `make test` takes only those that run the plays of site, heal and status from end to end.
+SHORT_PLAYBOOK_TESTS := test_lock.py::test_runs_on_different_workers_go_side_by_side test_heal.py test_status.py
+PLAYBOOK_TESTS := $(if $(QUORATE_TEST_SHORT),$(addprefix tests/unit/playbooks/,$(SHORT_PLAYBOOK_TESTS)),tests/unit/playbooks)
 
 VENV ?= .venv
 # ansible-test and Molecule must find the programs of the virtual environment before those of pyenv.
@@ -98,7 +101,7 @@ unit: venv ## unit tests
 
 .PHONY: playbook-tests
 playbook-tests: ## the unit tests of playbooks with other versions of ansible-core: ANSIBLE=2.18 (default: all)
-	@tests/gate/with_ansible.sh "$(ANSIBLE)" tests/unit/playbooks --numprocesses 2 $(ARGS)
+	@tests/gate/with_ansible.sh "$(ANSIBLE)" $(PLAYBOOK_TESTS) --numprocesses 2 $(ARGS)
 
 .PHONY: interface-tests
 interface-tests: ## test the private interfaces of ansible-core that the collection needs, with each other version

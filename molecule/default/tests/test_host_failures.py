@@ -180,6 +180,7 @@ def test_host_recovers_from_a_reboot(
     assert len(wait_until(f"DNS and Services in pods of {rebooted_host}", names_from_dns, within=60)) == 3
 
 
+@pytest.mark.long
 def test_worker_joins_while_another_is_down(
     inventory: Path, group_hosts: Callable[[str], list[str]], not_recovered_since: Callable[[datetime.datetime], list[str]]
 ) -> None:

@@ -119,6 +119,7 @@ def test_expelled_worker_cannot_join_again(
     assert wait_until("only the remaining nodes", lambda: node_readiness() == dict.fromkeys(remaining, "True"), within=60)
 
 
+@pytest.mark.long
 def test_denial_outlives_a_missing_record(
     compromised: str,
     statuses: GetStatuses,

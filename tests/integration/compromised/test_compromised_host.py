@@ -129,7 +129,7 @@ class ControlNode:
         return done.returncode, " ".join((done.stdout + done.stderr).split())
 
 
-@pytest.fixture(params=[pytest.param(None, id="defaults"), pytest.param(ROOT / "ansible.cfg", id="configured")])
+@pytest.fixture(params=[pytest.param(None, id="defaults"), pytest.param(ROOT / "ansible.cfg", id="configured", marks=pytest.mark.long)])
 def control(tmp_path: Path, request: pytest.FixtureRequest) -> ControlNode:
     return ControlNode(tmp_path, configuration=request.param)
 

@@ -125,6 +125,7 @@ def test_other_failures_stop_the_run_before_a_restart(cluster, hosts):
     assert "components" not in {module for _name, module, _arguments in run.calls}
 
 
+@pytest.mark.long
 def test_settings_follow_the_size_and_stay(cluster):
     def units(run):
         return json.dumps([arguments for _name, module, arguments in run.calls if module == "components"])
@@ -142,6 +143,7 @@ def test_settings_follow_the_size_and_stay(cluster):
     assert cluster.playbook("site", "--limit=m1").ok().changed == []
 
 
+@pytest.mark.long
 def test_etcd_for_events_runs_whenever_an_api_server_needs_it(cluster):
     def changed(run):
         names = [one["name"] for _name, module, arguments in run.calls if module == "components" for one in arguments["components"]]
