@@ -8,4 +8,7 @@ if ! [ -e "$folder/.installed" ]; then
     micromamba create --quiet --yes --prefix="$folder" --override-channels --channel=conda-forge "python=$version" >&2
     touch "$folder/.installed"
 fi
+# Trust the CAs of this machine, as its other Pythons do. A mirror of PyPI can need them, and ansible-test does not pass SSL_CERT_FILE on.
+authorities=/etc/ssl/certs/ca-certificates.crt
+if [ -e "$authorities" ]; then ln -sf "$authorities" "$folder/ssl/cert.pem"; fi
 echo "$folder/bin/python3"
