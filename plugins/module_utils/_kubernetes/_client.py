@@ -16,6 +16,7 @@ import json
 import os
 import re
 import ssl
+import tempfile
 import time
 import urllib.parse
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -109,6 +110,13 @@ def group_prefix(api_version: str) -> str:
     return f"/apis/{api_version}" if "/" in api_version else f"/api/{api_version}"
 
 
+def _file_in_memory() -> IO[bytes]:
+    if hasattr(os, "memfd_create"):
+        return os.fdopen(os.memfd_create("quorate-identity", os.MFD_CLOEXEC), "wb")
+    # A Python that was built for an old glibc, such as that of conda-forge, lacks the function. This file has no name either.
+    return tempfile.TemporaryFile(dir="/dev/shm")
+
+
 def client_context(identity: Identity) -> ssl.SSLContext:
     """TLS context with the client certificate. The key is passed in an anonymous file in memory, so it is never on a disk."""
     try:
@@ -118,11 +126,10 @@ def client_context(identity: Identity) -> ssl.SSLContext:
         context.load_verify_locations(cadata=identity.trusted)
         # Accept an intermediate CA without its root, which a user may have provided. Python 3.9 has no name for this flag.
         context.verify_flags |= getattr(ssl, "VERIFY_X509_PARTIAL_CHAIN", 0x80000)
-        handle = os.memfd_create("quorate-identity", os.MFD_CLOEXEC)
-        with os.fdopen(handle, "wb") as memory:
+        with _file_in_memory() as memory:
             memory.write(f"{identity.certificate.strip()}\n{identity.key.strip()}\n".encode())
             memory.flush()
-            context.load_cert_chain(f"/proc/self/fd/{handle}")
+            context.load_cert_chain(f"/proc/self/fd/{memory.fileno()}")
     except (OSError, ssl.SSLError, ValueError) as error:
         raise KubernetesError(f"Loading the client certificate for the Kubernetes API failed: {error}.") from error
     return context

@@ -246,7 +246,10 @@ def serving_tls(folder: Path) -> Iterator[tuple[Server, str, Any]]:
         yield server, authority, signer
 
 
-def test_client_certificate_from_memory(tmp_path: Path) -> None:
+@pytest.mark.parametrize("portable", [False, True], ids=["this Python", "a Python without memfd_create"])
+def test_client_certificate_from_memory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, *, portable: bool) -> None:
+    if portable:
+        monkeypatch.delattr("os.memfd_create", raising=False)
     with serving_tls(tmp_path) as (server, authority, signer):
         certificate, key, _signer = issue(signer, "client")
         context = _client.client_context(_client.Identity(certificate, key, authority))
