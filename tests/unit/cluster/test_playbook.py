@@ -20,7 +20,7 @@ print(flush=True)
 for _number in range(100):
     if os.fork() == 0:
         os.setsid()
-        time.sleep(10)
+        time.sleep(120)
         os._exit(0)
     time.sleep(0.01)
 """
@@ -39,5 +39,6 @@ def test_worker_that_starts_during_the_kill_does_not_survive(monkeypatch: pytest
         assert run.stdout
         assert os.read(run.stdout.fileno(), 1) == b"\n"
         playbook.kill_process_tree(run.pid)
-        closed, _writable, _failed = select.select([run.stdout], [], [], 5)
+        # A killed process needs the processor to end, which can take long in the background of a scenario. A survivor sleeps longer.
+        closed, _writable, _failed = select.select([run.stdout], [], [], 60)
     assert closed, "a worker still holds the output open"
