@@ -86,6 +86,15 @@ def process_tree(pid: int) -> Iterator[int]:
             yield from process_tree(int(child))
 
 
+def is_running(pid: int) -> bool:
+    """Whether a thread of a process has neither stopped nor ended."""
+    for path in Path(f"/proc/{pid}/task").glob("*/stat"):
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            if path.read_bytes().rpartition(b")")[2].split()[0] not in b"TtZX":
+                return True
+    return False
+
+
 def kill_process_tree(pid: int) -> None:
     """Kill a run and everything that it started, as if the control node had crashed."""
     stopped = []
@@ -94,6 +103,9 @@ def kill_process_tree(pid: int) -> None:
         with contextlib.suppress(ProcessLookupError):
             os.kill(each, signal.SIGSTOP)
             stopped.append(each)
+            # The signal is not instant: a process that is in the middle of a fork finishes it first.
+            while is_running(each):
+                time.sleep(0.001)
     for each in stopped:
         with contextlib.suppress(ProcessLookupError):
             os.kill(each, signal.SIGKILL)
