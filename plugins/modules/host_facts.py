@@ -199,10 +199,11 @@ ansible_facts:
           type: dict
         etcd_events:
           description:
-            - State of the host's member of the etcd for Events. C(data) says whether it has any. The other keys are as in C(etcd).
+            - State of the host's member of the etcd for Events. C(data) says whether it has any. C(percent) is the size of its database, in percent
+              of the quota. The other keys are as in C(etcd).
           returned: with O(etcd_events_directory)
           type: dict
-          sample: {free: 52428800000, data: true, cluster: 482745d9e1f1b8f, trouble: "", quorum: true}
+          sample: {free: 52428800000, data: true, cluster: 482745d9e1f1b8f, trouble: "", quorum: true, percent: 12.5}
         etcd:
           description:
             - State of the host's etcd member. Null without O(etcd_directory).

@@ -113,8 +113,18 @@ def test_other_version_keeps_the_events(play, settings, api, eventsctl, availabl
     assert has(eventsctl, event)
 
 
-def test_maintenance_shrinks_its_database(play, hosts, eventsctl):
+def test_status_warns_before_its_database_is_full(play, hosts, eventsctl):
     run_command(hosts["m1"], f"for n in $(seq 12); do head -c 700000 /dev/zero | tr '\\0' a | {CLIENT} {OPERATOR} put /filler; done")
+    unit, restart = "/etc/systemd/system/etcd-events.service", "systemctl daemon-reload && systemctl restart etcd-events"
+    assert "of its maximum size" not in play("status", status_wait=60).flat_output
+    quota = int(endpoint_status(eventsctl, "m2")["dbSize"] / 0.85)
+    run_command(hosts["m2"], f"sed -i.saved -E 's/(quota-backend-bytes=)[0-9]+/\\1{quota}/' {unit} && {restart}")
+    output = play("status", status_wait=60).flat_output
+    run_command(hosts["m2"], f"mv {unit}.saved {unit} && {restart}")
+    assert re.search(r"the database of etcd-events on m2 has [89]\d % of its maximum size", output), output
+
+
+def test_maintenance_shrinks_its_database(play, eventsctl):
     # A compaction by the playbook keeps the last 1,000 revisions, which would be all of them.
     eventsctl("m1", "compact", "--physical", str(endpoint_status(eventsctl, "m1")["header"]["revision"]))
     before = endpoint_status(eventsctl, "m2")["dbSize"]

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 from collections.abc import Sequence
 from typing import Any
 
@@ -15,6 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _f
 
 ETCD_HEALTH = "https://127.0.0.1:2379/health"
 EVENTS_HEALTH = "https://127.0.0.1:2382/health"
+EVENTS_METRICS = "https://127.0.0.1:2382/metrics"
 WITHOUT_ALARMS = "exclude=NOSPACE&exclude=CORRUPT"
 ETCD_PKI = "/etc/etcd/pki"
 
@@ -49,7 +51,18 @@ def observe_events(directory: str) -> dict[str, Any]:
         "cluster": etcd_ids(log)[1],
         "trouble": trouble,
         "quorum": trouble is not None and (not trouble or etcd_quorum(EVENTS_HEALTH)),
+        "percent": 0.0 if trouble is None else percent_of_quota(EVENTS_METRICS),
     }
+
+
+def percent_of_quota(url: str, pki: str = ETCD_PKI) -> float:
+    """How full the database of a member is, by its metrics. 0 if they do not tell."""
+    answer = _ask(url, pki)
+    size, quota = (
+        float(found[1]) if answer and (found := re.search(rf"(?m)^{name} (\d+(\.\d+)?(e\+\d+)?)$", answer.body)) else 0.0
+        for name in ("etcd_mvcc_db_total_size_in_bytes", "etcd_server_quota_backend_bytes")
+    )
+    return 100 * size / quota if quota else 0.0
 
 
 def data_elsewhere(used: Sequence[str], *, directory: str, log: str) -> list[str]:
@@ -76,7 +89,7 @@ def etcd_ids(log: str) -> tuple[str | None, str | None]:
 
 def etcd_trouble(url: str = ETCD_HEALTH, pki: str = ETCD_PKI) -> str | None:
     """Health problem of an etcd member. Empty if it is healthy, which includes quorum. None if it does not respond."""
-    answer = _http.ask(url, ca=f"{pki}/ca.crt", certificate=f"{pki}/operator.crt", key=f"{pki}/operator.key")
+    answer = _ask(url, pki)
     if answer is None:
         return None
     try:
@@ -89,3 +102,7 @@ def etcd_trouble(url: str = ETCD_HEALTH, pki: str = ETCD_PKI) -> str | None:
 def etcd_quorum(url: str = ETCD_HEALTH, pki: str = ETCD_PKI) -> bool:
     """Whether a member has quorum. With an active alarm, etcd reports only the alarm, so the request excludes alarms."""
     return etcd_trouble(f"{url}?{WITHOUT_ALARMS}", pki) == ""
+
+
+def _ask(url: str, pki: str) -> _http.Answer | None:
+    return _http.ask(url, ca=f"{pki}/ca.crt", certificate=f"{pki}/operator.crt", key=f"{pki}/operator.key")

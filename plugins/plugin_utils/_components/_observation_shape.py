@@ -149,7 +149,9 @@ SECTIONS: Mapping[str, Shape] = {
             {"snapshot": nullable(TEXT), "elsewhere": items(TEXT)},
         )
     ),
-    "etcd_events": fields({"free": NUMBER, "data": BOOLEAN, "cluster": nullable(TEXT), "trouble": nullable(TEXT), "quorum": BOOLEAN}),
+    "etcd_events": fields(
+        {"free": NUMBER, "data": BOOLEAN, "cluster": nullable(TEXT), "trouble": nullable(TEXT), "quorum": BOOLEAN, "percent": NUMBER}
+    ),
     "files": by_name(nullable(_FILE)),
     "kernel": fields(
         {

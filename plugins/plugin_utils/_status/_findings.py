@@ -244,6 +244,10 @@ def _events(facts: Facts, reported: Collection[str]) -> Iterator[Finding]:
             yield Finding(
                 BROKEN, ETCD, f"etcd-events is not healthy on {show_hosts(names)}: {trouble or 'it does not answer'}", command, names
             )
+    fullest = max(built, key=lambda name: built[name].events_percent)
+    if built[fullest].events_percent >= _maintenance_plan.FULL_PERCENT and not built[fullest].events_trouble:
+        what = f"the database of etcd-events on {fullest} has {built[fullest].events_percent:.0f} % of its maximum size"
+        yield Finding(WARNING, ETCD, what, playbook(facts, "maintain_etcd"), (fullest,))
 
 
 def _api(facts: Facts, reported: Collection[str]) -> Iterator[Finding]:

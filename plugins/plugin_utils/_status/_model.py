@@ -70,6 +70,7 @@ class Host:
         obstacles: what other software has set up against its pods, a sentence each.
         events_trouble: what its member of the etcd for Events reports; empty if it is healthy, or does not answer.
         events_quorum: whether this member has a quorum.
+        events_percent: size of its database, in percent of the quota.
     """
 
     login: str
@@ -91,6 +92,7 @@ class Host:
     obstacles: tuple[str, ...] = ()
     events_trouble: str = ""
     events_quorum: bool = False
+    events_percent: float = 0.0
 
 
 @dataclasses.dataclass(frozen=True)
@@ -310,6 +312,7 @@ def host(result: Any, *, login: str, wanted: Mapping[str, Any], programs: Collec
         obstacles=tuple(_system_checks.obstacles(wanted, observation)) if network else (),
         events_trouble=text(events.get("trouble")),
         events_quorum=bool(events.get("quorum")),
+        events_percent=_number(events.get("percent")),
     )
 
 

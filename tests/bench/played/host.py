@@ -97,6 +97,7 @@ class Host:
                 "cluster": "2" if runs else None,
                 "trouble": "" if runs else None,
                 "quorum": runs,
+                "percent": 0.0,
             }
         return {"ansible_facts": {"host_observation": observation}}
 

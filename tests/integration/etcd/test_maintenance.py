@@ -104,6 +104,23 @@ def test_health_problem_of_members_without_quorum_and_stopped_members(cluster: C
     assert health_problem(cluster) is None
 
 
+@pytest.mark.parametrize("version", [OLDER, NEWER])
+def test_metrics_tell_how_full_a_database_is(cluster: Cluster, version: str) -> None:
+    (host,) = cluster.bootstrap("m1", version=version, flags={"quota-backend-bytes": str(4 << 20)})
+    fill(cluster, keys=15, size=100_000)
+
+    def percent() -> float:
+        return _etcd_observe.percent_of_quota(f"{host.client_url}/metrics", str(cluster.authority.folder))
+
+    def expected() -> float:
+        return 100 * cluster.module("etcd_info")["members"][0]["database_size"] / (4 << 20)
+
+    # etcd writes its file a moment after it has answered.
+    wait_until(lambda: 30 < percent() == expected(), "the metrics agree with the status")
+    host.stop()
+    assert percent() == 0
+
+
 def test_maintenance_frees_a_full_database_and_disarms_its_alarm(cluster: Cluster) -> None:
     cluster.bootstrap("m1", "m2", "m3", flags={"quota-backend-bytes": str(2 << 20)})
     fill_database(cluster)

@@ -376,12 +376,19 @@ HEALTHY_EVENTS = {**MEMBER, "events_quorum": True}
     ("others", "m3", "servers", "expected"),
     [
         (HEALTHY_EVENTS, HEALTHY_EVENTS, {}, []),
+        (HEALTHY_EVENTS, {**HEALTHY_EVENTS, "events_percent": 79.9}, {}, []),
+        (
+            {**HEALTHY_EVENTS, "events_percent": 80},
+            {**HEALTHY_EVENTS, "events_percent": 91.2},
+            {},
+            ["w etcd: the database of etcd-events on m3 has 91 % of its maximum size"],
+        ),
         (HEALTHY_EVENTS, {}, {}, ["w inventory: etcd-events is not installed yet on m3"]),
         (HEALTHY_EVENTS, MEMBER, {}, ["b etcd: etcd-events is not healthy on m3: it does not answer"]),
         (HEALTHY_EVENTS, {"units": {**MEMBER["units"], "etcd-events": "failed"}}, {}, ["b etcd: etcd-events has failed on m3"]),
         (
             HEALTHY_EVENTS,
-            {**HEALTHY_EVENTS, "events_trouble": "ALARM NOSPACE"},
+            {**HEALTHY_EVENTS, "events_trouble": "ALARM NOSPACE", "events_percent": 100},
             {},
             ["b etcd: etcd-events is not healthy on m3: ALARM NOSPACE"],
         ),
