@@ -139,9 +139,16 @@ def test_addresses_stay_without_the_record(play, company, hosts):
 
 def test_swapped_machines_are_refused_by_every_playbook(play, company, addresses, tmp_path):
     swapped = HOSTS.replace(f"{W1}\n", f"{W1} ansible_host={addresses['m3']}\n").replace(f"{M3}\n", f"{M3} ansible_host={W1}\n")
-    run = play("reset", f"--limit={W1}", "--extra-vars=reset_confirmed=true", inventory=with_hosts(company, tmp_path, swapped))
-    assert run.code, run.last_lines
-    assert f"{W1}: This machine was built as {M3}" in run.flat_output, run.last_lines
+    other = with_hosts(company, tmp_path, swapped)
+    # The records of the cluster show the first mistake. A node_address overrides them, so only the machine shows the second.
+    for hosts, expected in (
+        (swapped, f"A run has found it on {M3}, and {RECORD}"),
+        (swapped.replace(f"{M3} ", f"{M3} node_address={W1} "), f"{W1}: This machine was built as {M3}"),
+    ):
+        (other / "hosts.ini").write_text(hosts)
+        run = play("reset", f"--limit={W1}", "--extra-vars=reset_confirmed=true", inventory=other)
+        assert run.code, run.last_lines
+        assert expected in run.flat_output, run.last_lines
 
 
 def test_other_name_and_other_directory_are_refused(play, company, hosts, tmp_path):

@@ -60,8 +60,14 @@ def _address_problems(inventory: Inventory) -> Iterator[Problem]:
             )
     for text, hosts in same.items():
         if len(hosts) > 1 and address(text):
+            remedy = "Give each its own node_address or ansible_host, or remove the hosts that are named twice"
+            if found := [host for host in hosts if inventory.found_addresses.get(host) and not inventory.of(host, "node_address", "")]:
+                remedy = (
+                    f"A run has found it on {show_hosts(found)}, and {_addresses.FILE} counts before ansible_host. "
+                    "Check that each ansible_host leads to its own machine. If so, give each its own node_address"
+                )
             yield Problem(
                 hosts=tuple(hosts),
                 what=f"{show_hosts(hosts)} have the same address {text}",
-                remedy="Give each its own node_address or ansible_host, or remove the hosts that are named twice",
+                remedy=remedy,
             )

@@ -49,6 +49,13 @@ def test_addresses(connection, node_address, found, address, expected):
     assert (inventory.address("a"), problems_of(inventory)) == (address, expected)
 
 
+@pytest.mark.parametrize(("node_address", "is_recorded"), [(None, True), ("192.0.2.2", False)])
+def test_duplicate_that_is_not_in_the_inventory_names_the_record(node_address, is_recorded):
+    connections, values = {"a": "192.0.2.1", "b": "192.0.2.2"}, {"a": {"node_address": node_address}}
+    [problem] = _host_checks.problems(Inventory({"masters": ["a", "b"]}, values, connections, {}, found_addresses={"a": "192.0.2.2"}))
+    assert ("on a, and node_addresses.txt" in problem.remedy) == is_recorded
+
+
 def test_spare_needs_its_address_unless_it_is_a_node_too():
     [problem] = _host_checks.problems(Inventory({"masters": ["m1"], "workers": ["w1"], "etcd_spares": ["s1", "w1"]}, {}, {}, {}))
     assert problem.hosts == ("s1",)
