@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _maintenance_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
@@ -210,9 +210,14 @@ def _etcd(facts: Facts, reported: Collection[str]) -> Iterator[Finding]:
     if not etcd.leader:
         yield Finding(BROKEN, ETCD, "there is no leader", command)
     used = {member.name: 100 * member.size / member.quota for member in etcd.members if member.quota}
+    yield from _filling(facts, used, database="the database of")
+
+
+def _filling(facts: Facts, used: Mapping[str, float], *, database: str) -> Iterator[Finding]:
+    """The fullest database, if it is nearly full. C(used) has the percent of the quota for each member."""
     fullest = max(used, key=lambda name: used[name], default="")
     if fullest and used[fullest] >= _maintenance_plan.FULL_PERCENT:
-        what = f"the database of {fullest} has {used[fullest]:.0f} % of its maximum size"
+        what = f"{database} {fullest} has {used[fullest]:.0f} % of its maximum size"
         yield Finding(WARNING, ETCD, what, playbook(facts, "maintain_etcd"), (fullest,))
 
 
@@ -244,10 +249,9 @@ def _events(facts: Facts, reported: Collection[str]) -> Iterator[Finding]:
             yield Finding(
                 BROKEN, ETCD, f"etcd-events is not healthy on {show_hosts(names)}: {trouble or 'it does not answer'}", command, names
             )
-    fullest = max(built, key=lambda name: built[name].events_percent)
-    if built[fullest].events_percent >= _maintenance_plan.FULL_PERCENT and not built[fullest].events_trouble:
-        what = f"the database of etcd-events on {fullest} has {built[fullest].events_percent:.0f} % of its maximum size"
-        yield Finding(WARNING, ETCD, what, playbook(facts, "maintain_etcd"), (fullest,))
+    for finding in _filling(facts, {name: one.events_percent for name, one in built.items()}, database="the database of etcd-events on"):
+        if not built[finding.hosts[0]].events_trouble:
+            yield finding
 
 
 def _api(facts: Facts, reported: Collection[str]) -> Iterator[Finding]:
