@@ -27,6 +27,9 @@ GITHUB = re.compile(r"https://github\.com/(?P<repository>[^/]+/[^/]+)/releases/d
 KUBERNETES = re.compile(r"https://dl\.k8s\.io/(?P<name>v(?P<minor>\d+\.\d+)\.[^/]+/bin/.+)")
 # kOps publishes the checksums of each release of Kubernetes.
 KOPS = "https://raw.githubusercontent.com/kubernetes/kops/master/pkg/assets/assetdata/k8s-{minor}.yaml"
+IMAGE = re.compile(r"https://registry\.k8s\.io/v2/(?P<project>[^/]+)/(?P<name>.+)/manifests/(?P<tag>[^/]+)")
+# An image gets into the registry by its digest in this file.
+PROMOTED = "https://raw.githubusercontent.com/kubernetes/k8s.io/main/registry.k8s.io/images/k8s-staging-{project}/images.yaml"
 
 Fetch = Callable[[str], str]
 
@@ -76,6 +79,10 @@ def sources(artifact: Artifact, read: Fetch) -> Iterator[tuple[str, str]]:
         url = KOPS.format(minor=found["minor"])
         files = (yaml.safe_load(read(url)) or {}).get("files", [])
         yield from ((url, file["sha256"]) for file in files if file["name"] == found["name"])
+    if found := IMAGE.fullmatch(artifact.url):
+        url = PROMOTED.format(project=found["project"])
+        tags = {image["name"]: image["dmap"] for image in yaml.safe_load(read(url)) or ()}.get(found["name"], {})
+        yield from ((url, digest.removeprefix("sha256:")) for digest in tags if found["tag"] in tags[digest])
 
 
 def additions(artifacts: Iterable[Artifact], known: Mapping[str, str], read: Fetch) -> dict[str, str]:

@@ -13,8 +13,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression, _download, _observe, _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression, _download, _image, _observe, _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _platform
 
 
 class ArtifactsOnHost:
@@ -116,8 +116,11 @@ class ArtifactsOnHost:
                 raise _download.Temporary(f"the response has no length and may have ended early: its SHA-256 is not {file['sha256']}")
             return found
 
+        client, url = _download.Client(self._open_url, on_retry=self.retries.append), file["url"]
         try:
-            return _download.Client(self._open_url, on_retry=self.retries.append).download(file["url"], write)
+            if _download.is_image(url):
+                url, _digest = _image.top_layer(client, url, architecture=_platform.describe()["architecture"])
+            return client.download(url, write)
         except _download.DownloadError as error:
             raise _host.HostError(
                 f"Downloading {_download.shown(file['url'])} failed: {error}. Nothing was installed. {self._download_remedy}."

@@ -27,6 +27,14 @@ MOST_REDIRECTS = 10
 TEMPORARY_STATUSES = (408, 429, 500, 502, 503, 504)
 BLOCK = 1 << 20
 
+MANIFEST_TYPES = (
+    "application/vnd.oci.image.index.v1+json",
+    "application/vnd.oci.image.manifest.v1+json",
+    "application/vnd.docker.distribution.manifest.list.v2+json",
+    "application/vnd.docker.distribution.manifest.v2+json",
+)
+"""A registry hands out a manifest only to clients that accept its type."""
+
 
 @dataclasses.dataclass(frozen=True)
 class Patience:
@@ -81,6 +89,21 @@ class Body:
 
     blocks: Iterator[bytes]
     delimited: bool
+
+
+def beginning(body: Body) -> bytes:
+    """The content of a small file. It stops after about a mebibyte."""
+    content = bytearray()
+    for block in body.blocks:
+        content += block
+        if len(content) >= BLOCK:
+            break
+    return bytes(content)
+
+
+def is_image(url: str) -> bool:
+    """Whether the URL is that of a manifest in a registry."""
+    return re.fullmatch(r"https?://[^/]+/v2/.+/manifests/[^/]+", url) is not None
 
 
 def shown(url: str) -> str:
@@ -149,10 +172,13 @@ class Client:
     def _open(self, url: str, method: str) -> Any:
         # open_url would send the credentials of the first host to every host that it is redirected to, also over plain HTTP.
         current = url
+        headers = {"Accept": ", ".join(MANIFEST_TYPES)} if is_image(url) else {}
         for _redirect in range(MOST_REDIRECTS + 1):
             use_netrc = _may_use_netrc(url, current)
             try:
-                return self._open_url(current, method=method, timeout=self._patience.timeout, follow_redirects="none", use_netrc=use_netrc)
+                return self._open_url(
+                    current, method=method, headers=headers, timeout=self._patience.timeout, follow_redirects="none", use_netrc=use_netrc
+                )
             except urllib.error.HTTPError as error:
                 location = error.headers.get("Location") if error.code in REDIRECTS else None
                 if error.fp:

@@ -78,12 +78,12 @@ class _NoRedirects(urllib.request.HTTPRedirectHandler):
         """Leave redirects to the caller."""
 
 
-def open_url(url: str, *, method: str, timeout: float, **_of_ansible: Any) -> Any:
+def open_url(url: str, *, method: str, headers: Mapping[str, str], timeout: float, **_of_ansible: Any) -> Any:
     """What downloads need of the function in Ansible, which a machine does not have."""
     parts = urllib.parse.urlsplit(url)
     login, _at, server = parts.netloc.rpartition("@")
-    headers = {"Authorization": f"Basic {base64.b64encode(urllib.parse.unquote_to_bytes(login)).decode()}"} if login else {}
-    request = urllib.request.Request(parts._replace(netloc=server).geturl(), method=method, headers=headers)  # noqa: S310 - URLs of the inventory
+    own = {"Authorization": f"Basic {base64.b64encode(urllib.parse.unquote_to_bytes(login)).decode()}"} if login else {}
+    request = urllib.request.Request(parts._replace(netloc=server).geturl(), method=method, headers={**headers, **own})  # noqa: S310 - URLs of the inventory
     return urllib.request.build_opener(_NoRedirects).open(request, timeout=timeout)
 
 

@@ -13,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import shown
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import is_image, shown
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError, Pinned
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _completeness, _pins
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._cache import Cache, LockFile
@@ -223,7 +223,10 @@ class Resolver:
         path, pin = self._cached(first), self._pins.of_download(first, origin) or self._published(origin)
         if origin.member:
             members = {one.member: Wanted(one.key, self._cached(one), [self._pins.of_file(one)]) for one in artifacts}
-            self._web.unpack(origin.url, Wanted(first.key, f"{path}.archive", [pin]), members)
+            url, pin = (
+                self._web.top_layer(origin.url, architecture=first.architecture, pin=pin) if is_image(origin.url) else (origin.url, pin)
+            )
+            self._web.unpack(url, Wanted(first.key, f"{path}.archive", [pin]), members)
         else:
             self._web.store(origin.url, Wanted(first.key, path, [pin, self._pins.of_file(first)]))
             self.cache.record_complete(self.cache.digests([path])[path])

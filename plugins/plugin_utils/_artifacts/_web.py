@@ -18,7 +18,7 @@ from dataclasses import dataclass
 
 from ansible.module_utils.urls import open_url
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _download
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _download, _image
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import Body, shown
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _cache, _completeness, _pins
@@ -65,12 +65,7 @@ class Web:
         name = posixpath.basename(origin.url)
 
         def read(body: Body) -> str:
-            content = bytearray()
-            for block in body.blocks:
-                content += block
-                if len(content) >= BLOCK:
-                    break
-            digest = _pins.published_digest(content.decode("utf-8", "replace"), name)
+            digest = _pins.published_digest(_download.beginning(body).decode("utf-8", "replace"), name)
             if digest is None:
                 raise _Damaged(f"{shown(origin.checksum)} has no SHA-256 for {name}. Check the content of that URL, then run again.")
             return digest
@@ -78,6 +73,12 @@ class Web:
         with _explained(origin.checksum), contextlib.suppress(*([] if origin.checksum_needed else [_download.Unavailable])):
             return self._client.download(origin.checksum, functools.partial(_retrying_if_cut, read))
         return ""
+
+    def top_layer(self, url: str, *, architecture: str, pin: Pin | None) -> tuple[str, Pin]:
+        """URL and pin of the top layer of an image, whose manifest has this pin."""
+        with _explained(url):
+            layer, digest = _image.top_layer(self._client, url, architecture=architecture, digest=pin.digest if pin else "")
+        return layer, Pin(digest, shown(url), "Nothing was kept. Do not use this source.")
 
     def store(self, url: str, file: Wanted) -> None:
         """Download a file."""
