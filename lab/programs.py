@@ -197,6 +197,12 @@ def _kwok(version: str) -> Recipe:
     return Recipe(package="kwok", version=version, tools={"kwok": f"{module}/cmd/kwok"}, modules={module: f"v{version}"})
 
 
+def _kube_network_policies(version: str) -> Recipe:
+    module = "sigs.k8s.io/kube-network-policies"
+    tools = {"netpol": f"{module}/cmd/kube-network-policies/standard"}
+    return Recipe(package="kube_network_policies", version=version, tools=tools, modules={module: f"v{version}"})
+
+
 def _default_recipe(package: str, version: str) -> Recipe:
     """Build instructions for all other packages. Their GitHub repository is a Go module with one program in its root directory."""
     artifact = _component_table.artifacts()[package]
@@ -218,6 +224,7 @@ _RECIPES = {
     "agnhost": _agnhost,
     "cloud_controller": _cloud_controller,
     "kwok": _kwok,
+    "kube_network_policies": _kube_network_policies,
 }
 GO_PACKAGES = tuple(name for name in PACKAGES if name != "pause")
 

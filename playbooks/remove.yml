@@ -158,6 +158,18 @@
 - name: Install programs and certificates on the hosts that stay
   import_playbook: stages/prepare.yml
 
+# Otherwise they would take it when the others stop advertising to them.
+- name: Take the virtual address from the masters that leave
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'removal.virtual_address') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Remove keepalived
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.load_balancer
+        tasks_from: leave
+
 - name: Drain the nodes that leave
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.masters') }}"
   strategy: ansible.builtin.linear

@@ -128,7 +128,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    - name: Restart kubelet and flannel
+    - name: Restart kubelet and the programs of the network
       ansible.builtin.import_role:
         name: quorate.kubernetes.restore
         tasks_from: restart_nodes

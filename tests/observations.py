@@ -10,7 +10,22 @@ from cryptography.hazmat.primitives import serialization
 
 from tests import certificates
 
-EXPECTS = {"modules": [], "programs_directory": "/opt/quorate", "moved_ports": [], "own_resolver": False, "own_programs": False}
+EXPECTS = {
+    "modules": [],
+    "programs_directory": "/opt/quorate",
+    "moved_ports": [],
+    "own_resolver": False,
+    "own_programs": False,
+    "abilities": {},
+}
+NETWORK = {
+    "is_own": False,
+    "node_kinds": [],
+    "policy": "auto",
+    "pods": ["10.244.0.0/16"],
+    "services": ["10.96.0.0/16"],
+    "dns": ["10.96.0.10"],
+}
 
 
 def system(*addresses, **changes):

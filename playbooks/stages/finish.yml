@@ -19,6 +19,19 @@
       # One request for all nodes of this run.
       run_once: true
 
+- name: Start the CNI of the inventory
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.own_network_masters') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Apply its objects
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.addons
+        tasks_from: network
+      # They belong to the cluster, so any master may apply them.
+      run_once: true
+
 # After the labels, by which its pods choose the masters. Before the objects of the inventory, whose pods need initialized nodes.
 - name: Start the cloud controller manager
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.cloud_masters') }}"
@@ -43,6 +56,19 @@
       ansible.builtin.include_role:
         name: quorate.kubernetes.addons
         tasks_from: cloud_nodes
+      # One request for all nodes of this run.
+      run_once: true
+
+- name: Wait for the CNI of the inventory
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.own_network_nodes') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Wait for the nodes
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.addons
+        tasks_from: await_network
       # One request for all nodes of this run.
       run_once: true
 

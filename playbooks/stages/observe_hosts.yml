@@ -24,8 +24,8 @@
         __cluster_part: survey
         __cluster_identify: true
 
-- name: Use the addresses that were found on hosts
-  hosts: "{{ ['localhost', 'all'] if lookup('quorate.kubernetes.plan', 'survey.found_addresses') else [] }}"
+- name: Use the addresses that were found on hosts, and what the kernels of a new cluster can do
+  hosts: "{{ ['localhost', 'all'] if lookup('quorate.kubernetes.plan', 'survey.changes_topology') else [] }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
@@ -36,6 +36,7 @@
         tasks_from: check
       vars:
         __cluster_addresses: "{{ lookup('quorate.kubernetes.plan', 'survey.found_addresses') }}"
+        __cluster_abilities: "{{ lookup('quorate.kubernetes.plan', 'survey.abilities') }}"
         __cluster_run: "{{ cluster_topology.run }}"
 
     - name: Decide again what follows from the observations

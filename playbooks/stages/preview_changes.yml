@@ -115,6 +115,14 @@
       # They belong to the cluster.
       run_once: true
 
+    - name: Compare the objects of the CNI
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.addons
+        tasks_from: network
+      when: cluster_topology.network.is_own
+      # They belong to the cluster.
+      run_once: true
+
     - name: Compare the objects of the cloud controller manager
       ansible.builtin.include_role:
         name: quorate.kubernetes.addons

@@ -5,30 +5,31 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel, _pod_network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import by_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _groups, _observation, _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness, _identity, _system_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness, _identity, _network_findings, _system_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._system_checks import Finding
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
 
 SETTINGS = "/etc/kubernetes/cluster.json"
-FLANNEL_NETWORK = "/etc/kubernetes/flanneld/net-conf.json"
 MOST_LINES = 30
 
 
 def host_findings(
-    topology: Mapping[str, Any], hostvars: Mapping[str, Any], *, names: Iterable[str], network: Mapping[str, Any], restores: bool
+    topology: Mapping[str, Any], observations: Mapping[str, Mapping[str, Any]], *, network: Mapping[str, Any], restores: bool
 ) -> dict[Finding, list[str]]:
     """What keeps hosts from being part of the cluster that the inventory describes, each with its hosts."""
     found: dict[Finding, list[str]] = {}
-    for name, observation in _observation.of_hosts(names, hostvars, run=topology["run"]).items():
-        for finding in _findings(topology, name, observation, network=network, restores=restores) if observation else ():
+    for name, observation in observations.items():
+        for finding in _findings(topology, name, observation, network=network, restores=restores):
             found.setdefault(finding, []).append(name)
+    for name, finding in _network_findings.findings(topology, observations):
+        found.setdefault(finding, []).append(name)
     return found
 
 
@@ -37,7 +38,7 @@ def _findings(
 ) -> list[Finding]:
     host, contents = topology["hosts"][name], observation.get("contents") or {}
     # A damaged file cannot be compared. It is replaced.
-    present = _flannel.parse((contents.get(FLANNEL_NETWORK) or "").encode(), ignore_damaged=True)
+    present = _flannel.parse((contents.get(_pod_network.NODE_SETTINGS) or "").encode(), ignore_damaged=True)
     fixed = topology["fixed_settings"]
     if topology.get("is_new"):
         # If a host belongs to a cluster, the CAs are lost, and the pod network with them. The module authorities reports that.
@@ -101,18 +102,19 @@ class ActionModule(_decision.DecisionAction):
 
     def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         topology, hostvars = task_vars["cluster_topology"], task_vars["hostvars"]
-        found = host_findings(
-            topology, hostvars, names=task_vars["ansible_play_hosts"], network=arguments["flannel_network"], restores=arguments["restores"]
-        )
+        observed = _observation.of_hosts(task_vars["ansible_play_hosts"], hostvars, run=topology["run"])
+        observations = {name: one for name, one in observed.items() if one}
+        found = host_findings(topology, observations, network=arguments["flannel_network"], restores=arguments["restores"])
         errors = lines(found, stops=True)
-        for line in lines(found, stops=False):
+        unenforced, notes = _network_findings.policy_notes(topology, observations)
+        for line in (*lines(found, stops=False), *unenforced):
             self._display.warning(line)
-        warnings: list[str] = []
         if _run_plan.data(task_vars)["survey"]["other_version"] or task_vars["groups"].get(_groups.OTHER_VERSION):
             of_versions, warnings = version_findings(topology, hostvars, minor=arguments["minor"])
             errors += of_versions
-        for line in warnings:
+            notes += warnings
+        for line in notes:
             self._display.display(line)
         if errors:
             raise _decision.Refused("\n".join(["The run stops because of these errors:", *errors]))
-        return {"notes": warnings}
+        return {"notes": notes}

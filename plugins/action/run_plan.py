@@ -41,7 +41,8 @@ class Run:
         observations = {name: one for name, one in found.items() if one}
         survey = _decide.survey(self._topology, observations, connected=self._arguments["connected"])
         found_addresses = self._identify(observations) if self._arguments["identify"] else {}
-        return dataclasses.replace(plan, survey=dataclasses.replace(survey, found_addresses=found_addresses))
+        changes = bool(found_addresses or survey.abilities)
+        return dataclasses.replace(plan, survey=dataclasses.replace(survey, found_addresses=found_addresses, changes_topology=changes))
 
     def _identify(self, observations: Mapping[str, Mapping[str, Any]]) -> Mapping[str, str]:
         """The addresses that the topology lacks. Raises L(Refused) if one is not clear, or if a machine is another host of the inventory."""
@@ -126,7 +127,11 @@ class Run:
         # The ping of a compromised host is skipped.
         answers = {name: _ansible.raw_variables(self._hostvars, name)["remove_answer"] for name in plan.cluster.leaving}
         dead = [name for name, answer in answers.items() if answer.get("skipped") or answer.get("unreachable")]
-        return dataclasses.replace(plan, removal=_model.Removal(reset=[name for name in answers if name not in dead], dead=dead))
+        reset = [name for name in answers if name not in dead]
+        masters = [
+            name for name in reset if self._topology["api"]["virtual_address"] and "master" in self._topology["leaving"][name]["kinds"]
+        ]
+        return dataclasses.replace(plan, removal=_model.Removal(reset=reset, dead=dead, virtual_address=masters))
 
     def _result(self, host: str, name: str) -> Mapping[str, Any]:
         return _host_plans.result(host, _ansible.raw_variables(self._hostvars, host), name)

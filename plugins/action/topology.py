@@ -42,6 +42,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _r
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 
 ARGUMENT_SPEC: dict[str, Any] = {
+    "abilities": {"type": "list", "elements": "str", "default": []},
     "addresses": {"type": "dict", "default": {}},
     "expelled": {"type": "list", "elements": "str", "default": []},
     "installs": {"type": "bool", "default": False},
@@ -109,7 +110,7 @@ class ActionModule(ActionBase):
         inventory, expulsion_problems = _inventory_records.with_expulsions(inventory, folder=folder, further=arguments["expelled"])
         inventory, address_problems = _inventory_records.with_addresses(inventory, folder=folder, further=arguments["addresses"])
         store = _authority_check.store_of(settings, folder=folder)
-        inventory, scale_problems = _scale_record.with_scale(inventory, store)
+        inventory, scale_problems = _scale_record.with_scale(inventory, store, abilities=arguments["abilities"])
         unknown = list(_host_checks.unknown_addresses(inventory)) if arguments["needs_addresses"] else []
         found += [
             *scale_problems,

@@ -54,11 +54,12 @@ _value:
   sample: {packages: [ipset], networks: [], commands: [], plan: ["Packages to install: ipset"]}
 """
 
+import ipaddress
 import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness, _network
 
 
 def host_preparation(
@@ -67,10 +68,12 @@ def host_preparation(
     kinds = _input["hosts"][host]["kinds"]
     # A host that is only a member of etcd needs openssl for its keys.
     needed = dict(packages) if "node" in kinds else {"openssl": "openssl"}
-    if ("node" in kinds and _input["api"]["balanced"]) or "node_metrics" in kinds:
+    if ("node" in kinds and _input["api"]["balanced"]) or "node_metrics" in kinds or "etcd_balancer" in kinds:
         needed["haproxy"] = "haproxy"
+    if "virtual_address" in kinds:
+        needed.update(_network.VIRTUAL_ADDRESS_PACKAGES)
     missing = _missing(needed, observation) + ["apparmor"] * _fitness.needs_apparmor_parser(observation, kinds=kinds)
-    pods = [_input["networks"]["pods"]] if "node" in kinds else []
+    pods = list(_input["network"]["pods"]) if "node" in kinds else []
     firewall = "firewalld" if _fitness.FIREWALLD in observation["unmanaged_services"] else observation["system"]["firewall"]
     commands = FIREWALLS[firewall](networks, pods, observation["contents"]) if networks and firewall in FIREWALLS else []
     blocked = list(dict.fromkeys(network for network, _command in commands))
@@ -102,11 +105,17 @@ def _firewalld(hosts: Sequence[str], pods: Sequence[str], contents: Mapping[str,
 
 
 def _ufw(hosts: Sequence[str], pods: Sequence[str], contents: Mapping[str, Any]) -> list[tuple[str, list[str]]]:
-    """The same for ufw. flannel adds the rules for the packets that a node forwards."""
-    accepted = re.findall(r"(?m)^-A ufw-user-input -s ([0-9./]+) -j ACCEPT$", contents.get("/etc/ufw/user.rules") or "")
-    # ufw writes a single address without /32.
-    missing = [network for network in (*pods, *hosts) if network.removesuffix("/32") not in accepted]
+    """The same for ufw. The pod network adds the rules for the packets that a node forwards."""
+    rules = "\n".join(contents.get(f"/etc/ufw/{name}.rules") or "" for name in ("user", "user6"))
+    accepted = re.findall(r"(?m)^-A ufw6?-user-input -s ([0-9a-f:./]+) -j ACCEPT$", rules)
+    missing = [network for network in (*pods, *hosts) if _as_in_ufw(network) not in accepted]
     return [(network, ["ufw", "allow", "from", network]) for network in missing]
+
+
+def _as_in_ufw(network: str) -> str:
+    """It writes a single address without a prefix."""
+    parsed = ipaddress.ip_network(network)
+    return str(parsed if parsed.num_addresses > 1 else parsed[0])
 
 
 FIREWALLS = {"firewalld": _firewalld, "ufw": _ufw}

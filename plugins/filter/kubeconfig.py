@@ -48,17 +48,11 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _standalone
+
 
 def kubeconfig(_input: str, *, user: str, directory: str, authority: str = "/etc/kubernetes/pki/ca.crt") -> dict[str, Any]:
-    """A kubeconfig that refers to certificate files. It holds no secrets, and clients load renewed files."""
-    return {
-        "apiVersion": "v1",
-        "kind": "Config",
-        "clusters": [{"name": "default", "cluster": {"server": _input, "certificate-authority": authority}}],
-        "users": [{"name": user, "user": {"client-certificate": f"{directory}/client.crt", "client-key": f"{directory}/client.key"}}],
-        "contexts": [{"name": "default", "context": {"cluster": "default", "user": user}}],
-        "current-context": "default",
-    }
+    return _standalone.kubeconfig(_input, user=user, directory=directory, authority=authority)
 
 
 class FilterModule:

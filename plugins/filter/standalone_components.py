@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: standalone_components
-short_description: Define the components that need nothing but a unit template
+short_description: Define the components that need no role
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
@@ -30,6 +30,16 @@ options:
       - Unit templates that replace those of the collection, by name of the component.
     type: dict
     default: {}
+  server:
+    description:
+      - URL of the API, for components with an identity.
+    type: str
+    default: ""
+  timeout:
+    description:
+      - Seconds in which each component has to become ready.
+    type: float
+    default: 60
 """
 
 EXAMPLES = r"""
@@ -51,13 +61,18 @@ _value:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _standalone
 
 
 def standalone_components(
-    _input: Sequence[str], present: Mapping[str, Any], templates: Optional[Mapping[str, str]] = None
+    _input: Sequence[str],
+    present: Mapping[str, Any],
+    templates: Optional[Mapping[str, str]] = None,
+    *,
+    server: str = "",
+    timeout: float = 60,
 ) -> list[dict[str, Any]]:
-    return _component_table.standalone(_input, present=present, templates=templates or {})
+    return _standalone.definitions(_input, present=present, templates=templates or {}, server=server, timeout=float(timeout))
 
 
 class FilterModule:

@@ -11,16 +11,37 @@ from __future__ import annotations
 
 import dataclasses
 from collections.abc import Collection, Iterator, Mapping
-from typing import Any, Union
+from typing import Any, Optional, Union
 
 KUBERNETES = ("1.35", "1.36", "1.37")
 """The supported minor versions of Kubernetes. A version in the table is the same for all of them, or given for each."""
 
-HOST_KINDS = ("etcd", "etcd_events", "master", "node", "pool_approver")
+HOST_KINDS = ("etcd", "etcd_balancer", "etcd_events", "master", "network_policy", "node", "pool_approver", "virtual_address")
 """Kinds of hosts that run components. Besides these and C(RUNTIMES), a kind is a variable of the role node, and means the hosts where it is true."""
 
 RUNTIMES = ("containerd", "crio", "docker")
 """Container runtimes. Each is the kind of the nodes where C(container_runtime_name) has this value."""
+
+
+OWN_NETWORK, OWN_PROXY = "own_network", "own_proxy"
+"""Kinds of the nodes on which a program of the user replaces the pod network, and kube-proxy."""
+
+POLICY_ENGINE = "kube-network-policies"
+
+
+@dataclasses.dataclass(frozen=True)
+class Identity:
+    """Who a component of nodes is for the API. Each node has its own user, so that one host can be expelled.
+
+    Attributes:
+        prefix: the user is this text and the name of the node. With more than 15 characters, the longest names do not fit into a certificate.
+        group: the group of all these users.
+        reads: for a standalone component, the resources that it may list and watch, by API group.
+    """
+
+    prefix: str
+    group: str
+    reads: Mapping[str, tuple[str, ...]] = dataclasses.field(default_factory=dict)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -37,6 +58,10 @@ class Component:
         local_ports: ports on the loopback address, and what each is for.
         metrics: URL of its metrics. A standalone component is ready when this URL answers. If it is on the loopback address, C(metrics-proxy) gives
             access to it: it forwards HTTPS unchanged, and adds TLS and a check of the client to plain HTTP.
+        unless: a kind of hosts that do not run it.
+        identity: its user in Kubernetes. A standalone component gets a certificate, a kubeconfig in its folder, and its RBAC rules.
+        files: files of a standalone component in its folder. Each has the template C(NAME.FILE.j2) in the role node.
+        table: its table of nftables, as family and name. It is restarted if the table is gone, and the table is removed with it.
     """
 
     name: str
@@ -46,6 +71,18 @@ class Component:
     user: str = ""
     local_ports: Mapping[int, str] = dataclasses.field(default_factory=dict)
     metrics: str = ""
+    unless: str = ""
+    identity: Optional[Identity] = None
+    files: tuple[str, ...] = ()
+    table: str = ""
+
+    @property
+    def folder(self) -> str:
+        return f"/etc/kubernetes/{self.name}"
+
+    @property
+    def certificate(self) -> str:
+        return f"{self.folder}/client.crt"
 
     @property
     def file(self) -> str:
@@ -109,6 +146,7 @@ PACKAGES = (
                 role="workers",
                 local_ports={10248: "health"},
                 metrics="https://ADDRESS:10250/metrics",
+                identity=Identity("system:node:", "system:nodes"),
             ),
             Component(
                 name="kube-proxy",
@@ -116,6 +154,8 @@ PACKAGES = (
                 role="workers",
                 local_ports={10249: "metrics", 10256: "health"},
                 metrics="http://127.0.0.1:10249/metrics",
+                unless=OWN_PROXY,
+                identity=Identity("system:kube-proxy:", "quorate:kube-proxies"),
             ),
         ),
         files={"kubectl": {"kinds": ["master"], "link": True}},
@@ -233,13 +273,44 @@ PACKAGES = (
             "url": "https://github.com/flannel-io/flannel/releases/download/v{version}/flannel-v{version}-linux-{architecture}.tar.gz",
             "member": "flanneld",
         },
-        components=(Component(name="flanneld", kinds=("node",), role="flannel", local_ports={8471: "health"}),),
+        components=(
+            Component(
+                name="flanneld",
+                kinds=("node",),
+                role="flannel",
+                local_ports={8471: "health"},
+                unless=OWN_NETWORK,
+                identity=Identity("system:flannel:", "quorate:flannel"),
+            ),
+        ),
     ),
     Package(
         name="flannel_cni",
         version="1.9.1-flannel1",
         source={"url": "https://github.com/flannel-io/cni-plugin/releases/download/v{version}/flannel-{architecture}"},
-        files={"flannel": {"kinds": ["node"], "link": True}},
+        files={"flannel": {"kinds": ["node"], "unless": OWN_NETWORK, "link": True}},
+    ),
+    # Upstream publishes the program only inside an image.
+    Package(
+        name="kube_network_policies",
+        version="1.1.1",
+        source={"url": "https://registry.k8s.io/v2/networking/kube-network-policies/manifests/v{version}", "member": "bin/{file}"},
+        components=(
+            Component(
+                name=POLICY_ENGINE,
+                kinds=("network_policy",),
+                program="netpol",
+                local_ports={9080: "metrics"},
+                metrics="http://127.0.0.1:9080/metrics",
+                identity=Identity(
+                    "system:netpol:",
+                    "quorate:network-policies",
+                    reads={"": ("namespaces", "pods"), "networking.k8s.io": ("networkpolicies",)},
+                ),
+                files=("wait.sh",),
+                table="inet kube-network-policies",
+            ),
+        ),
     ),
     Package(name="pause", version="3.10", source={"image": True}, files={"pause.tar": {"kinds": ["node"]}}),
     Package(
@@ -300,7 +371,19 @@ PACKAGES = (
                 metrics="http://127.0.0.1:8405/metrics",
             ),
             Component(name="metrics-proxy", kinds=("node_metrics",), role="monitoring", program="haproxy", user="haproxy"),
+            Component(
+                name="etcd-load-balancer",
+                kinds=("etcd_balancer",),
+                role="masters",
+                program="haproxy",
+                user="haproxy",
+                local_ports={7379: "etcd", 7382: "the etcd for Events"},
+            ),
         ),
+    ),
+    Package(
+        name="keepalived",
+        components=(Component(name="api-virtual-address", kinds=("virtual_address",), role="load_balancer", program="keepalived"),),
     ),
     Package(
         name="python3",
@@ -322,7 +405,22 @@ def of_role(role: str) -> list[str]:
 
 def on_host(kinds: Collection[str]) -> list[str]:
     """Names of the components that a host of these kinds runs."""
-    return [component.name for component in components() if set(component.kinds) & set(kinds)]
+    return [component.name for component in components() if set(component.kinds) & set(kinds) and component.unless not in kinds]
+
+
+def of_pod_network() -> list[str]:
+    """Names of the components that a network of the user replaces."""
+    return [component.name for component in components() if component.unless == OWN_NETWORK]
+
+
+def identified() -> list[tuple[Component, Identity]]:
+    """The standalone components that have an identity."""
+    return [(component, component.identity) for component in components() if component.identity and not component.role]
+
+
+def tables() -> dict[str, str]:
+    """The table of nftables of each component that has one."""
+    return {component.name: component.table for component in components() if component.table}
 
 
 def local_metrics(kinds: Collection[str], *, balanced: bool) -> dict[str, str]:
@@ -366,34 +464,11 @@ def artifacts() -> dict[str, dict[str, Any]]:
     return {package.name: {**package.source, "files": {**_programs(package), **package.files}} for package in PACKAGES if package.version}
 
 
-def _programs(package: Package) -> dict[str, dict[str, list[str]]]:
+def _programs(package: Package) -> dict[str, dict[str, Any]]:
     """Several components may run the same program."""
-    found: dict[str, dict[str, list[str]]] = {}
+    found: dict[str, dict[str, Any]] = {}
     for component in package.components:
         found.setdefault(component.file, {"kinds": []})["kinds"] += component.kinds
+        if component.unless:
+            found[component.file]["unless"] = component.unless
     return found
-
-
-def standalone(kinds: Collection[str], *, present: Collection[str], templates: Mapping[str, str]) -> list[dict[str, Any]]:
-    """Definitions of the standalone components of a host, and of those of its former container runtime, as the module components takes them.
-
-    Args:
-        kinds: kinds of the host.
-        present: names of the components that the collection installed on the host. Those that are no longer wanted get the state absent. A service
-            that the collection did not install must not be listed, so that it stays.
-        templates: unit templates that replace those of the collection, by name of the component.
-    """
-    wanted = on_host(kinds)
-    former = [{"name": name, "state": "absent"} for name in former_runtime(kinds, present)]
-    return former + [
-        {
-            "name": component.name,
-            "unit_template": templates.get(component.name, f"{component.name}.service.j2"),
-            "user": component.user,
-            "ready": {"url": component.metrics},
-        }
-        if component.name in wanted
-        else {"name": component.name, "state": "absent"}
-        for component in components()
-        if not component.role and (component.name in wanted or component.name in present)
-    ]

@@ -48,6 +48,22 @@ def network(text: str) -> Optional[ipaddress.IPv4Network]:
         return None
 
 
+def ipv6_address(text: str) -> Optional[ipaddress.IPv6Address]:
+    """Parse an IPv6 address; None if it is invalid, or names an interface."""
+    try:
+        return None if "%" in text else ipaddress.IPv6Address(text)
+    except ValueError:
+        return None
+
+
+def ipv6_network(text: str) -> Optional[ipaddress.IPv6Network]:
+    """Parse an IPv6 network in CIDR notation; None if it is invalid or has host bits."""
+    try:
+        return ipaddress.IPv6Network(text) if "/" in text and "%" not in text else None
+    except ValueError:
+        return None
+
+
 def is_port(number: int) -> bool:
     return 0 < number < 65536
 

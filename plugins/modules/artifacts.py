@@ -34,6 +34,7 @@ options:
   packages:
     description:
       - The packages by name. The filter P(quorate.kubernetes.artifact_packages#filter) returns those of the collection.
+      - A host with the kind in C(unless) of a file does not get it.
       - Each package has C(files), by name. A file may have C(kinds), C(link) and C(mode). C(kinds) lists the kinds of hosts that need it, by
         default all. C(link) says whether it gets a link in O(links).
       - A package or a file may have C(url), C(member) and C(checksum). C(member) is the path of the file if C(url) is an archive. C(checksum) is

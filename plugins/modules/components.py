@@ -175,6 +175,11 @@ options:
               - Condition of O(components[].ready.object) that has to be true, and reported after the component was started.
             type: str
             default: Ready
+          needs_network:
+            description:
+              - Whether a Node has to have its pod network. If not, it counts as ready while it waits for a CNI.
+            type: bool
+            default: true
           port:
             description:
               - TCP port on 127.0.0.1 that has to accept connections.
@@ -386,6 +391,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
                     "object": {"type": "str"},
                     "condition": {"type": "str", "default": "Ready"},
                     "port": {"type": "int"},
+                    "needs_network": {"type": "bool", "default": True},
                     "paths": {"type": "list", "elements": "path"},
                     "timeout": {"type": "float", "default": 60},
                 },

@@ -76,6 +76,31 @@ options:
       - Whether the host joins groups. The playbooks of the collection turn it off, because they take their hosts from the plan of the run.
     type: bool
     default: true
+  network:
+    description:
+      - What to find out for the optional parts of the network.
+    type: dict
+    suboptions:
+      abilities:
+        description:
+          - What the kernel is checked for.
+        type: list
+        elements: str
+        choices: [nftables, policies]
+        default: []
+      ipv6:
+        description:
+          - Whether to read the IPv6 addresses and routes.
+        type: bool
+        default: false
+      policies_server:
+        description:
+          - URL of an API server, from which a master lists the NetworkPolicies.
+        type: str
+      virtual_address:
+        description:
+          - The virtual address of the API. A host that is not set up for it asks on its link whether it is in use.
+        type: str
   node:
     description:
       - How the host reads its own Node object. It uses the client certificate of its kubelet.
@@ -221,6 +246,12 @@ ansible_facts:
               responded.
           returned: always
           type: dict
+        network:
+          description:
+            - The answers to O(network). Each of C(abilities) is why the kernel lacks it, empty if it has it, or null if nothing tells.
+          returned: with O(network)
+          type: dict
+          sample: {abilities: {nftables: "", policies: it lacks CONFIG_NFT_QUEUE}, policies: [shop/deny-all]}
         pod_network:
           description:
             - The C(subnet) of the node. C(stale) says why its pods need new addresses. Null if the host has no subnet.
@@ -289,14 +320,14 @@ import shutil
 import time
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe as _components_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _observe as _etcd_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _platform, _system, _units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _network_observe, _pod_network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _observe as _kubernetes_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _pod_network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _reboot_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _observe as _pki_observe
 
@@ -310,6 +341,15 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "probes": {"type": "list", "elements": "path", "default": []},
     "contents": {"type": "list", "elements": "path", "default": []},
     "node": {"type": "dict", "default": {}, "options": {"name": {"type": "str"}, "server": {"type": "str"}}},
+    "network": {
+        "type": "dict",
+        "options": {
+            "abilities": {"type": "list", "elements": "str", "choices": ["nftables", "policies"], "default": []},
+            "ipv6": {"type": "bool", "default": False},
+            "policies_server": {"type": "str"},
+            "virtual_address": {"type": "str"},
+        },
+    },
     "objects_server": {"type": "str"},
     "etcd_directory": {"type": "path"},
     "etcd_events_directory": {"type": "path"},
@@ -331,9 +371,9 @@ def observe(params: dict[str, Any]) -> dict[str, Any]:
     components = _components_observe.observe([*records, *unrecorded], records, digests)
     unmanaged_services = [name for name in unrecorded if not components["components"][name]["unit"]["inputs"]]
     node, deleted = _kubernetes_observe.node(**params["node"])
-    pod_network = _pod_network.observe(node, deleted=deleted, probe=params["probe_network"]) if "flanneld" in records else None
+    pod_network = _pod_network.observe(node, deleted=deleted, probe=params["probe_network"], components=records)
     if pod_network and pod_network["stale"]:
-        for name in records.keys() & {"flanneld", "kubelet"}:
+        for name in records.keys() & {*_component_table.of_pod_network(), "kubelet"}:
             components["components"][name]["drift"] = [pod_network["stale"]]
     artifacts = _artifacts_observe.observe_artifacts()
     used = records.get("etcd", {}).get("directories", [])
@@ -361,6 +401,8 @@ def observe(params: dict[str, Any]) -> dict[str, Any]:
     }
     if params["etcd_events_directory"]:
         observation["etcd_events"] = _etcd_observe.observe_events(params["etcd_events_directory"])
+    if params["network"]:
+        observation["network"] = _network_observe.observe(params["network"], components=records)
     digests.save()
     return observation
 

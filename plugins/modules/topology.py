@@ -25,6 +25,12 @@ extends_documentation_fragment:
   - quorate.kubernetes._attributes.action
   - quorate.kubernetes._internal
 options:
+  abilities:
+    description:
+      - What the kernels of all nodes can do, of V(nftables) and V(policies). It decides the defaults of a new cluster.
+    type: list
+    elements: str
+    default: []
   addresses:
     description:
       - Addresses that this run has found, by host. They are added to C(node_addresses.txt) next to the inventory, if the module takes the lock.
@@ -137,8 +143,13 @@ topology:
       returned: success
       type: dict
       sample: {pods: 10.244.0.0/16, services: 10.96.0.0/16}
+    network:
+      description: The pod network, the networks of both address families, and the defaults that follow from them. See docs/architecture.md.
+      returned: success
+      type: dict
+      sample: {plugin: flannel, pods: [10.244.0.0/14], services: [10.96.0.0/16], proxy_mode: nftables}
     flannel_store:
-      description: Where flannel stores its network configuration, V(kubernetes) or V(etcd).
+      description: Where flannel stores its network configuration, V(kubernetes) or V(etcd). Empty without flannel.
       returned: success
       type: str
       sample: kubernetes

@@ -70,10 +70,14 @@ def liveness_checks(addresses: Mapping[str, str], names: Iterable[str], *, clien
 
 
 def configured_endpoints(hosts: Mapping[str, Host], name: str) -> list[str]:
-    """The etcd endpoints that the API server of a host was started with."""
+    """The etcd endpoints that the API server of a host was started with, or those of its load balancer."""
     servers = [process for process in run_script(hosts[name], "processes") if process["program"] == "kube-apiserver"]
     arguments = [word for word in servers[0]["arguments"] if word.startswith("--etcd-servers=")]
-    return sorted(arguments[0].partition("=")[2].split(","))
+    urls = arguments[0].partition("=")[2].split(",")
+    if urls == ["https://127.0.0.1:7379"]:
+        section = run_command(hosts[name], "cat /etc/kubernetes/etcd-load-balancer/haproxy.cfg").split("\nlisten ")[1]
+        urls = [f"https://{line.split()[2]}" for line in section.splitlines() if line.startswith("    server ")]
+    return sorted(urls)
 
 
 def client_urls(addresses: Mapping[str, str], names: list[str]) -> list[str]:

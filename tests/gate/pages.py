@@ -140,6 +140,9 @@ HOSTS = {
     "etcd": "hosts of etcd",
     "etcd_events": "hosts of etcd, with [a separate etcd for Events](../howto/events-etcd.md)",
     "master": "masters",
+    "etcd_balancer": "masters that are members of etcd, see [API servers and etcd](../etcd.md#api-servers-and-etcd)",
+    "network_policy": "masters and workers, if [network policies](../howto/network-policies.md) are enforced",
+    "virtual_address": "masters, with a [virtual address](../howto/virtual-address.md)",
     "node": "masters and workers",
     **{name: f"masters and workers with `container_runtime_name: {name}`" for name in _component_table.RUNTIMES},
 }

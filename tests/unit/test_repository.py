@@ -162,7 +162,12 @@ def test_each_template_can_be_replaced_with_a_variable(role: Path) -> None:
     defaults = (load(role / "defaults/main.yml") or {}).items()
     replaceable = sorted(value for name, value in defaults if name.endswith("_template"))
     # node_unit_templates replaces the templates of standalone components.
-    standalone = [f"{one.name}.service.j2" for one in _component_table.components() if not one.role and role.name == "node"]
+    standalone = [
+        f"{one.name}.{file}.j2"
+        for one in _component_table.components()
+        if not one.role and role.name == "node"
+        for file in ("service", *one.files)
+    ]
     fixed = [name.partition("/")[2] for name in FIXED_TEMPLATES if name.startswith(f"{role.name}/")]
     assert sorted([*replaceable, *standalone, *fixed]) == sorted(path.name for path in role.glob("templates/*"))
 

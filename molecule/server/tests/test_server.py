@@ -72,7 +72,7 @@ def test_service_with_ipvs(workload: Workload, api: Api, hosts: Mapping[str, Hos
     assert f"TCP  {int(ipaddress.ip_address(address)):08X}:0050 rr" in run_command(hosts["w1"], "cat /proc/net/ip_vs")
 
 
-@pytest.mark.parametrize("node", [pytest.param("m1", id="iptables"), pytest.param("w1", id="ipvs")])
+@pytest.mark.parametrize("node", [pytest.param("m1", id="nftables"), pytest.param("w1", id="ipvs")])
 def test_service_with_sctp(workload: Workload, api: Api, node: str) -> None:
     workload.apply(SCTP)
     address = service_address(api, "sctp")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
@@ -100,9 +101,16 @@ def node_certificates(name: str, address: str, *, store: str) -> dict[str, Expec
 
 @pytest.fixture(scope="module")
 def expected(
-    group_hosts: Callable[[str], list[str]], addresses: Mapping[str, str], variables: Mapping[str, Mapping[str, Any]], node_names: list[str]
+    inventory: Path,
+    group_hosts: Callable[[str], list[str]],
+    addresses: Mapping[str, str],
+    variables: Mapping[str, Mapping[str, Any]],
+    node_names: list[str],
 ) -> Mapping[str, Mapping[str, ExpectedCertificate]]:
     """All certificates that each host must have."""
+    # The kernel of the machine decides it.
+    record = inventory / "pki/scale.json"
+    can_enforce = record.exists() and json.loads(record.read_text(encoding="utf-8")).get("policies")
 
     def host_certificates(name: str) -> dict[str, ExpectedCertificate]:
         address = addresses[name]
@@ -110,6 +118,9 @@ def expected(
         certificates |= master_certificates(name, address) if name in group_hosts("masters") else {}
         certificates |= METRICS_SERVER if name in group_hosts("masters") and variables[name].get("addons_metrics_server") else {}
         certificates |= metrics_certificates(name, address) if variables[name].get("node_metrics") else {}
+        if can_enforce and name in node_names and "cluster_network_policy" not in variables[name]:
+            subject = f"CN=system:netpol:{name},O=quorate:network-policies"
+            certificates["/etc/kubernetes/kube-network-policies/client.crt"] = ExpectedCertificate("kubernetes", subject, CLIENT)
         store = variables[name].get("flannel_store", "kubernetes")
         return certificates | (node_certificates(name, address, store=store) if name in node_names else {})
 

@@ -355,6 +355,7 @@ FOLDER_OWNERS = {
     "/etc/kubernetes/kube-apiserver": "kube-apiserver",
     "/etc/kubernetes/kube-controller-manager": "kube-controller-manager",
     "/etc/kubernetes/kube-scheduler": "kube-scheduler",
+    "/etc/kubernetes/etcd-load-balancer": "haproxy",
     "/etc/kubernetes/load-balancer": "haproxy",
     "/etc/kubernetes/metrics-proxy": "haproxy",
     "/etc/kubernetes/metrics-server": "65532",

@@ -148,7 +148,7 @@ def expand(packages: Mapping[str, Any], target: Target) -> tuple[Artifact, ...]:
 
 def _needs(kinds: frozenset[str] | None, about: Mapping[str, Any]) -> bool:
     wanted = about.get("kinds")
-    return kinds is None or not wanted or bool(kinds.intersection(wanted))
+    return kinds is None or ((not wanted or bool(kinds.intersection(wanted))) and about.get("unless") not in kinds)
 
 
 def _wrong_name(package: str, version: str, bad: str) -> str:

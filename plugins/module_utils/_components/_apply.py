@@ -166,9 +166,15 @@ class ComponentOnHost:
             elif step.verb == "disable":
                 _units.systemctl("disable", component.service)
             elif step.verb == "remove":
-                self._save_content(step.target)
-                _files.remove_file(step.target)
+                self._remove(step.target)
         digests.save()
+
+    def _remove(self, path: str) -> None:
+        # Before the unit is gone, so that the next run repeats it after an interruption.
+        if path == self._component.unit_path:
+            _drift.remove_effects(self._component.name)
+        self._save_content(path)
+        _files.remove_file(path)
 
     def _stop(self) -> None:
         """Stop the unit completely. With stop_timeout it is killed after that time; without, systemd waits as long as the unit allows."""

@@ -15,6 +15,7 @@ import tarfile
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _system
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _pod_network
 
@@ -32,18 +33,40 @@ def of(name: str, record: Mapping[str, Any]) -> list[str]:
 
 def differences(name: str, files: Sequence[str]) -> list[str]:
     """How the host differs from what a start of the component sets up."""
+    if table := _component_table.tables().get(name):
+        return _table(table)
     return list(CHECKS[name](files)) if name in CHECKS else []
 
 
 def settled(name: str, files: Sequence[str]) -> list[str]:
     """The differences right after a start, which another one would not change."""
-    return [] if name == "flanneld" else [one for one in differences(name, files) if not one.startswith(f"{FORWARDING} ")]
+    if name in (_pod_network.COMPONENT, "kube-proxy", *_component_table.tables()):
+        return []
+    return [one for one in differences(name, files) if not one.startswith(f"{FORWARDING} ")]
 
 
 def prepare_start(name: str) -> None:
     """Remove what a component that has lost something would take over."""
-    if name == "flanneld":
+    if name == _pod_network.COMPONENT:
         _pod_network.remove_damaged_tunnels()
+
+
+def remove_effects(name: str) -> None:
+    """Remove what a stopped component has left in the kernel."""
+    if table := _component_table.tables().get(name):
+        # Adding a table that exists is no error, but deleting one that does not is.
+        _host.run(["nft", f"add table {table}; delete table {table}"])
+
+
+def _table(table: str) -> list[str]:
+    def exists() -> bool:
+        return f"table {table}" in _host.run(["nft", "list", "tables"], timeout=10).out.splitlines()
+
+    try:
+        # kube-proxy is healthy a moment before it has written its rules.
+        return [] if _host.wait_until(exists, timeout=3, poll=0.5) else [f"the table {table} of nftables is missing"]
+    except _host.HostError:
+        return []
 
 
 def _lines(files: Sequence[str], folder: str) -> list[str]:
@@ -69,6 +92,12 @@ def kernel_settings(lines: Sequence[str], root: str = "/proc/sys") -> Iterator[s
 
 def _modules(files: Sequence[str]) -> Iterator[str]:
     yield from (f"the kernel module {name} is not loaded" for name in _system.unloaded(_lines(files, "/etc/modules-load.d")))
+
+
+def _proxy_rules(files: Sequence[str]) -> Iterator[str]:
+    """kube-proxy notices by itself that its rules of iptables are gone. With nftables it does only at the next change of a Service."""
+    if "mode: nftables" in _lines(files, "/etc/kubernetes/kube-proxy"):
+        yield from _table("ip kube-proxy")
 
 
 def _swap(_files_of_component: Sequence[str]) -> Iterator[str]:
@@ -103,7 +132,8 @@ def image_names(archive: str) -> list[str]:
 
 CHECKS: Mapping[str, Callable[[Sequence[str]], Iterator[str]]] = {
     "container-images": _images,
-    "flanneld": lambda _files_of_component: iter(_pod_network.losses()),
+    _pod_network.COMPONENT: lambda _files_of_component: iter(_pod_network.losses()),
+    "kube-proxy": _proxy_rules,
     "kubernetes-swap-off": _swap,
     "systemd-modules-load": _modules,
     "systemd-sysctl": lambda files: kernel_settings(_lines(files, "/etc/sysctl.d")),

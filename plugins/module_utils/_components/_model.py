@@ -81,6 +81,7 @@ class Ready:
         status: expected HTTP status.
         object: URL of an object of the Kubernetes API, requested with the same certificates.
         condition: type of a condition of that object, which must be true and reported since the start.
+        needs_network: whether a Node has to have its pod network. If not, it may be NotReady for this reason.
         port: TCP port of 127.0.0.1 that must accept connections.
         paths: paths that must exist.
         timeout: seconds.
@@ -93,6 +94,7 @@ class Ready:
     status: int = 200
     object: str = ""
     condition: str = "Ready"
+    needs_network: bool = True
     port: int = 0
     paths: tuple[str, ...] = ()
     timeout: float = 60.0

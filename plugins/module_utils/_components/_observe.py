@@ -170,7 +170,7 @@ def _object_problem(ready: _model.Ready, since: float) -> str:
     answer = _answer(ready.object, ready)
     if answer.status != 200:
         return f"{ready.object} answers {answer.status or 'nothing'}: {answer.body.strip()[-400:]}"
-    return _readiness.condition_problem(json.loads(answer.body), ready.condition, since=since)
+    return _readiness.condition_problem(json.loads(answer.body), ready.condition, since=since, needs_network=ready.needs_network)
 
 
 def _answer(url: str, ready: _model.Ready) -> _http.Answer:

@@ -10,6 +10,7 @@ import dataclasses
 import errno
 import ipaddress
 import os
+import select
 import selectors
 import socket
 import struct
@@ -25,6 +26,8 @@ _NEW_ADDRESS, _GET_ADDRESS, _DUMP_REQUEST, _LOCAL, _LABEL = 20, 22, 0x301, 2, 3
 _HEADER, _ADDRESS_HEADER, _ATTRIBUTE = struct.Struct("=IHHII"), struct.Struct("=BBBBI"), struct.Struct("=HH")
 _LISTENING = {"tcp": "0A", "udp": "07"}
 _PERMANENT = 0x4
+_ADVERTISED_GATEWAY = 0x40002  # RTF_ADDRCONF and RTF_GATEWAY
+_ARP, _ARP_PACKET = 0x0806, struct.Struct("!HHBBH6s4s6s4s")
 _NETWORK_NAMESPACE = 0x40000000
 
 Result = TypeVar("Result")
@@ -52,6 +55,33 @@ def addresses() -> list[tuple[str, ipaddress.IPv4Interface]]:
                 attributes = dict(_parts(body[_ADDRESS_HEADER.size :], _ATTRIBUTE))
                 name = attributes.get(_LABEL, b"").rstrip(b"\0").decode("utf-8", "replace")
                 found.append((name, ipaddress.IPv4Interface((attributes[_LOCAL], body[1]))))
+
+
+def ipv6_addresses() -> dict[str, str]:
+    """The IPv6 addresses of global scope, each with the name of its interface."""
+    return {str(ipaddress.IPv6Address(int(row[0], 16))): row[5] for row in _table("if_inet6", heading=False) if row[3] == "00"}
+
+
+def advertised_interfaces() -> list[str]:
+    """Interfaces with a route that the kernel has from a router advertisement, and drops when it forwards IPv6."""
+    names = {row[9] for row in _table("ipv6_route", heading=False) if int(row[8], 16) & _ADVERTISED_GATEWAY == _ADVERTISED_GATEWAY}
+    return sorted(name for name in names if _files.read_file(f"/proc/sys/net/ipv6/conf/{name}/accept_ra") == b"1\n")
+
+
+def owner(address: str, *, interface: str) -> str:
+    """The hardware address of another machine on the link that has an IPv4 address; empty if none answers. This is the ARP probe of RFC 5227."""
+    wanted = socket.inet_aton(address)
+    with socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM) as link:
+        link.bind((interface, _ARP))
+        probe = _ARP_PACKET.pack(1, 0x0800, 6, 4, 1, link.getsockname()[4], b"", b"", wanted)
+        for _attempt in range(3):
+            link.sendto(probe, (interface, _ARP, 0, 0, b"\xff" * 6))
+            end = time.monotonic() + 0.3
+            while (left := end - time.monotonic()) > 0 and select.select([link], [], [], left)[0]:
+                hardware, sender = _ARP_PACKET.unpack(link.recv(_ARP_PACKET.size).ljust(_ARP_PACKET.size))[5:7]
+                if sender == wanted:
+                    return str(hardware.hex(":"))
+    return ""
 
 
 def _parts(data: bytes, header: struct.Struct) -> Iterator[tuple[int, bytes]]:
@@ -111,8 +141,8 @@ def permanent_neighbours(interface: str) -> set[str]:
     return {row[0] for row in _table("arp") if row[5] == interface and int(row[2], 16) & _PERMANENT}
 
 
-def _table(name: str) -> list[list[str]]:
-    return [line.split() for line in (_files.read_file(f"/proc/net/{name}") or b"").decode("utf-8", "replace").splitlines()[1:]]
+def _table(name: str, *, heading: bool = True) -> list[list[str]]:
+    return [line.split() for line in (_files.read_file(f"/proc/net/{name}") or b"").decode("utf-8", "replace").splitlines()[int(heading) :]]
 
 
 def silent(targets: Iterable[str], *, port: int, timeout: float) -> set[str]:

@@ -40,7 +40,20 @@ def objects(server: str | None) -> dict[str, str | None] | None:
     if not server or not _object_record.exists() or not os.path.exists(CONTROLLER_CERTIFICATE):
         return None
     try:
-        context = _http.tls_context(ca=KUBERNETES_CA, certificate=CONTROLLER_CERTIFICATE, key=CONTROLLER_KEY)
-        return _object_record.observe(_client.Client(server, context=context, timeout=_http.ANSWER_SECONDS, patience=0))
+        return _object_record.observe(_as_controller(server))
     except (_host.HostError, _client.KubernetesError):
         return None
+
+
+def policies(server: str) -> list[str] | None:
+    """All NetworkPolicies, as NAMESPACE/NAME. None if no API server responds."""
+    try:
+        found = _as_controller(server).collection("/apis/networking.k8s.io/v1/networkpolicies")
+    except (_host.HostError, _client.KubernetesError):
+        return None
+    return [f"{one['metadata']['namespace']}/{one['metadata']['name']}" for one in found]
+
+
+def _as_controller(server: str) -> _client.Client:
+    context = _http.tls_context(ca=KUBERNETES_CA, certificate=CONTROLLER_CERTIFICATE, key=CONTROLLER_KEY)
+    return _client.Client(server, context=context, timeout=_http.ANSWER_SECONDS, patience=0)

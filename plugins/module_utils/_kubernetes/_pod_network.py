@@ -20,7 +20,9 @@ SUBNET_FILE = "/run/flannel/subnet.env"
 NODE_SETTINGS = "/etc/kubernetes/flanneld/net-conf.json"
 """Only nodes that get their subnet from their Node have this file."""
 
-SERVICE = "flanneld.service"
+COMPONENT = "flanneld"
+SERVICE = f"{COMPONENT}.service"
+DELETED = "its Node was deleted"
 BRIDGE = "cni0"
 TUNNEL = re.compile(r"flannel\.\d+")
 
@@ -42,14 +44,19 @@ def subnet(path: str = SUBNET_FILE) -> str:
         return ""
 
 
-def observe(node: dict[str, Any] | None, *, deleted: bool, probe: bool) -> dict[str, Any] | None:
+def observe(
+    node: dict[str, Any] | None, *, deleted: bool, probe: bool, components: Collection[str] = (COMPONENT,)
+) -> dict[str, Any] | None:
     """The section C(pod_network) of an observation. None if the host has no subnet.
 
     Args:
         node: the Node of the host; None if it could not be read.
         deleted: whether the API has said that there is no such Node.
         probe: whether to connect to other nodes through the tunnel.
+        components: those that the host has. Nothing is known about a CNI of the user, but a new Node gets a new subnet.
     """
+    if COMPONENT not in components:
+        return {"subnet": "", "stale": DELETED, "silent": [], "confined": False} if deleted and "kubelet" in components else None
     own = subnet()
     if not own:
         return None
@@ -68,7 +75,7 @@ def observe(node: dict[str, Any] | None, *, deleted: bool, probe: bool) -> dict[
 def why_stale(own: str, *, assigned: str | None, bridges: list[str], deleted: bool) -> str:
     """Why the pods of a node need new addresses; empty if they do not."""
     if deleted:
-        return "its Node was deleted"
+        return DELETED
     wanted = assigned or own
     former = next((one for one in (own, *bridges) if one != wanted), "")
     return f"its subnet has changed from {former} to {wanted}" if former else ""

@@ -28,6 +28,9 @@ class Readiness:
 
 READY = Readiness(True)
 
+NO_NETWORK = "NetworkPluginNotReady"
+"""Every container runtime gives this reason while a node has no CNI configuration."""
+
 
 def readiness(thing: Mapping[str, Any]) -> Readiness:
     """Readiness of any object. Kinds without a useful status are ready as soon as they exist."""
@@ -73,17 +76,18 @@ def _last_reported(thing: Mapping[str, Any], name: str) -> float:
         return 0.0
 
 
-def condition_problem(thing: Mapping[str, Any], name: str, *, since: float = 0) -> str:
+def condition_problem(thing: Mapping[str, Any], name: str, *, since: float = 0, needs_network: bool = True) -> str:
     """Why a condition is not true; empty if it is.
 
     Args:
         thing: the object.
         name: type of the condition.
         since: seconds since the epoch. The condition must have been reported since, because an unreachable node keeps its old status.
+        needs_network: whether a Node has to have its pod network.
     """
     entry = condition(thing, name)
     called = f"{thing.get('kind')} {(thing.get('metadata') or {}).get('name')}"
-    if entry.get("status") != "True":
+    if entry.get("status") != "True" and (needs_network or NO_NETWORK not in (entry.get("message") or "")):
         return f"{called} is not {name}: {explanation(entry, absent='this is not reported')}"
     if is_outdated(thing, name, since=since):
         return f"{called} has not reported since"

@@ -10,6 +10,8 @@ import posixpath
 import re
 from collections.abc import Collection, Sequence
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+
 _OUR_CHAIN = re.compile(r"(KUBE|CNI|FLANNEL)-")
 _OUR_JUMP = re.compile(r" (-j|-g) (KUBE|CNI|FLANNEL)-")
 _OUR_COMMENT = re.compile(r' --comment "flanneld ')
@@ -53,9 +55,9 @@ def is_our_link(name: str) -> bool:
     return bool(_OUR_LINK.fullmatch(name))
 
 
-def pod_network(subnet_file: str) -> str:
+def pod_network(subnet_file: str, *, ipv6: bool = False) -> str:
     """The pod network in flannel's C(subnet.env); empty if it is not in there."""
-    found = re.search(r"^FLANNEL_NETWORK=([0-9./]+)$", subnet_file, re.MULTILINE)
+    found = re.search(rf"^FLANNEL_{'IPV6_' * ipv6}NETWORK=([0-9a-f:./]+)$", subnet_file, re.MULTILINE)
     return found[1] if found else ""
 
 
@@ -66,8 +68,8 @@ def pod_routes(routes: str) -> list[str]:
 
 
 def our_tables(tables: str) -> list[str]:
-    """Tables of kube-proxy, flannel and CNI from C(nft list tables), each as family and name."""
-    return _OUR_TABLE.findall(tables)
+    """Tables of our components and of CNI from C(nft list tables), each as family and name."""
+    return [*_OUR_TABLE.findall(tables), *(one for one in _component_table.tables().values() if f"table {one}" in tables.splitlines())]
 
 
 def without_our_rules(saved: str) -> tuple[str, int]:

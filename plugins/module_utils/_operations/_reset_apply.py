@@ -159,7 +159,7 @@ REMOVALS: Mapping[str, Callable[[str], str | None]] = {
     "remove directory": remove_directory,
     "remove interface": remove_interface,
     "remove network namespace": remove_namespace,
-    "remove route": lambda route: _run("ip", "-4", "route", "delete", *route.split()),
+    "remove route": lambda route: _run("ip", "route", "delete", *route.split()),
     "remove rules": remove_rules,
     "remove table": lambda table: _run("nft", "delete", "table", *table.split()),
     "remove user": remove_user,

@@ -15,6 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe as _components_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _processes, _units, _users
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _pod_network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _remains, _reset_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _apply as _pki_apply
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _observe as _pki_observe
@@ -126,7 +127,9 @@ def can_be_removed(path: str) -> bool:
 
 
 def _runtime(directories: Sequence[str]) -> _reset_plan.Runtime:
-    network = _remains.pod_network((_files.read_file("/run/flannel/subnet.env") or b"").decode("utf-8", "replace"))
+    subnets = (_files.read_file(_pod_network.SUBNET_FILE) or b"").decode("utf-8", "replace")
+    networks = {"-4": _remains.pod_network(subnets), "-6": _remains.pod_network(subnets, ipv6=True)}
+    routes = "\n".join(output_of("ip", family, "route", "show", "root", network) for family, network in networks.items() if network)
     slices = _units.unit_states(["kubepods.slice"])
     return _reset_plan.Runtime(
         processes=len(pod_processes()),
@@ -134,7 +137,7 @@ def _runtime(directories: Sequence[str]) -> _reset_plan.Runtime:
         cgroups=tuple(sorted(path for pattern in POD_CGROUPS for path in glob.glob(pattern))),
         mounts=tuple(mounted(directories)),
         links=tuple(_links()),
-        routes=tuple(_remains.pod_routes(output_of("ip", "-4", "route", "show", "root", network))) if network else (),
+        routes=tuple(_remains.pod_routes(routes)),
         namespaces=tuple(
             os.path.join(_reset_plan.NAMESPACES, name) for name in _files.names_in(_reset_plan.NAMESPACES) if name.startswith("cni-")
         ),

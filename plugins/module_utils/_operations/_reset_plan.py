@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 RUNTIMES = tuple(reversed(_component_table.of_role("container_runtime")))
 """Components of container runtimes, in the order in which they are stopped: each before those that it needs."""
 
-NODE_COMPONENTS = frozenset({*RUNTIMES, "flanneld", "kube-proxy", "kubelet"})
+NODE_COMPONENTS = frozenset({*RUNTIMES, *_component_table.of_pod_network(), *_component_table.tables(), "kube-proxy", "kubelet"})
 """Components that leave more than files on a host: processes, mounts, network interfaces, and packet filter rules."""
 
 RUNTIME_DIRECTORIES = (
@@ -51,7 +51,7 @@ SHARED_DIRECTORIES = (NAMESPACES, "/etc/cni/net.d", "/usr/libexec/kubernetes/kub
 
 # A running kubelet would restart the pods. A program stops slowly if another one that it needs is already down, so those are stopped last.
 _STOP_FIRST = ("kubelet",)
-_STOP_LAST = ("kube-apiserver", "api-load-balancer", "etcd-events", "etcd", "container-images", *RUNTIMES)
+_STOP_LAST = ("kube-apiserver", "api-load-balancer", "etcd-load-balancer", "etcd-events", "etcd", "container-images", *RUNTIMES)
 
 # Directories of every Linux system, besides those directly below the root. They stay even if they are empty.
 _STANDARD = frozenset(

@@ -11,6 +11,8 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+
 AUTHORITIES = ("kubernetes", "etcd", "front_proxy")
 POOLS = "pools"
 """The authority of the nodes of pools. Only clusters with pools have it, and only their controller managers sign with it."""
@@ -30,6 +32,7 @@ COMPONENTS = (
     "metrics-proxy",
     "metrics-server",
     "pool-approver",
+    *(component.name for component, _identity in _component_table.identified()),
 )
 """Components with certificates. The names of their certificates start with them."""
 ALL = "all"

@@ -15,16 +15,16 @@ PEERS = 9
 """Number of other nodes that each client sends to. So the requests grow with the nodes, and not with their square."""
 
 NODE = (
-    "The node does not forward packets (net.ipv4.ip_forward, or the chain FORWARD of its firewall), its flanneld is down, or its pod subnet has "
-    "changed. The playbook site repairs what it manages. Then check that firewalls allow the traffic of flannel, which is UDP port 8472 for VXLAN."
+    "The node does not forward packets (net.ipv4.ip_forward, or the chain FORWARD of its firewall), its CNI is down, or its pod subnet has "
+    "changed. The playbook site repairs what it manages. Then check that firewalls allow the traffic of the CNI, by default UDP port 8472."
 )
 BETWEEN = (
-    "A firewall between these hosts blocks the traffic of flannel, which is UDP port 8472 for VXLAN, or flanneld lacks a route. "
+    "A firewall between these hosts blocks the traffic of the CNI, by default UDP port 8472, or a node lacks a route. "
     "See docs/reference/ports.md."
 )
 BRIDGE = "The firewall of the host drops packets on the bridge cni0. Check its chain FORWARD."
-MTU = "The MTU of the pods is too large for the network between the hosts. Compare the MTU of flannel.1 with what this network carries."
-PROTOCOL = "A firewall filters this protocol, or checksum offloading corrupts packets: try ethtool -K flannel.1 tx-checksum-ip-generic off."
+MTU = "The MTU of the pods is too large for the network between the hosts. Compare the MTU of the tunnel, such as flannel.1, with what this network carries."
+PROTOCOL = "A firewall filters this protocol, or checksum offloading corrupts packets: try ethtool -K TUNNEL tx-checksum-ip-generic off."
 
 
 @dataclasses.dataclass(frozen=True)

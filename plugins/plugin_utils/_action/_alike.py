@@ -41,6 +41,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _de
 
 # YAML and systemd need no quotes for them, as for ordinary names and addresses.
 NAME, ADDRESS = "quorate-mark-of-name", "quorate-mark-of-address"
+ADDRESS_IPV6 = "quorate-mark-of-ipv6"
 
 # ansible-core 2.18 would evaluate such a text, and a host may have chosen it.
 EXPRESSION = re.compile(r"\{[{%#]")
@@ -95,7 +96,7 @@ def _sorted_by_traits(action: ActionBase, task_vars: Mapping[str, Any], hosts: I
             given = dict(_values(evaluator, {setting: variables[setting] for setting in settings.intersection(variables)}))
         except _expressions.ExpressionError:
             continue
-        own = {key: host[key] for key in ("kinds", "region", "taints", "zone")}
+        own = {key: host[key] for key in ("kinds", "region", "taints", "zone")} | {"address_ipv6": host["address_ipv6"] and ADDRESS_IPV6}
         traits = json.dumps(plain({"settings": given, "host": own, "observation": _read_by_roles(observation)}))
         if not EXPRESSION.search(traits) and _expressions.OMIT not in traits:
             found.setdefault(traits, {})[name] = observation
@@ -166,7 +167,9 @@ class Definition:
 
     def matches(self, host: Mapping[str, Any], observation: Observation) -> bool:
         def own(text: str) -> Any:
-            return json.loads(text.replace(NAME, host["name"]).replace(ADDRESS, host["address"]))
+            return json.loads(
+                text.replace(NAME, host["name"]).replace(ADDRESS, host["address"]).replace(ADDRESS_IPV6, host["address_ipv6"])
+            )
 
         components = [_components_model.parse(entry) for entry in own(self._components)]
         return (

@@ -51,6 +51,7 @@ def plan(results: Mapping[str, Mapping[str, Any]], observation: Mapping[str, Any
     reasons = results.get(REBOOT, {}).get("reasons") or ()
     renumbers = one_line((observation.get("pod_network") or {}).get("stale", "")) if NODE in results else ""
     events = results.get(EVENTS, {}).get("action", UNCHANGED)
+    network = [] if _component_table.OWN_NETWORK in kinds else _component_table.of_pod_network()
     return HostPlan(
         etcd=etcd.get("action", UNCHANGED),
         events=events if events == UNCHANGED or "etcd_events" in kinds else _rollout_plan.REMOVE,
@@ -58,7 +59,7 @@ def plan(results: Mapping[str, Mapping[str, Any]], observation: Mapping[str, Any
         options=results.get(OPTIONS, {}).get("actions") or {},
         control_plane=results.get(CONTROL_PLANE, {}).get("actions") or {},
         # Also if both are stopped: only the play that restarts nodes ends pods.
-        node={**node, "flanneld": RESTART, "kubelet": RESTART} if renumbers else node,
+        node={**node, **dict.fromkeys((*network, "kubelet"), RESTART)} if renumbers else node,
         renumbers=renumbers,
         replaces_runtime=bool(_component_table.former_runtime(kinds, node)),
         cordoned="node" in kinds and _is_cordoned(observation.get("node") or {}),

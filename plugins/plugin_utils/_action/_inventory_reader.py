@@ -24,7 +24,7 @@ CONNECTIONS = ("ansible_host", "ansible_ssh_host")
 LATER_FACTS = ("cluster_topology", "host_observation")
 
 # Roles read these variables only from the topology.
-IN_TOPOLOGY = re.compile(r"cluster_\w+|node_(address|name|labels|taints|zone|region|metrics|logs)")
+IN_TOPOLOGY = re.compile(r"cluster_\w+|node_(address|address_ipv6|ignores_network_policy|name|labels|taints|zone|region|metrics|logs)")
 
 # Playbooks set these for some of their tasks. A converted value would win over that.
 SET_BY_PLAYBOOKS = ("artifacts_state", "etcd_restore_path", "pki_renew_before_days", "upgrade_minor")
@@ -139,6 +139,12 @@ class Reader:
         for variable, value in raw.items():
             if variable in self._known.specs:
                 self._variable(host, variable, value, evaluator=evaluator, context=context)
+        # ceph-ansible has a network in a variable of this name.
+        if "/" in str(host.values.get("cluster_network")) and _variables.is_foreign(
+            "cluster_network", _variables.foreign_patterns(host.values, known=self._known)
+        ):
+            host.values.pop("cluster_network", None)
+            host.given.discard("cluster_network")
         if connection := next((variable for variable in CONNECTIONS if raw.get(variable)), None):
             try:
                 address = self._evaluate(raw[connection], evaluator).value

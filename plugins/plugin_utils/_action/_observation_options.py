@@ -12,6 +12,8 @@ import os
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import VIRTUAL_ADDRESS_PACKAGES
+
 COMMANDS = ("conntrack", "haproxy", "ipset", "iptables", "mount", "nft", "openssl")
 CONTENTS = (
     "/etc/etcd/bootstrap.env",
@@ -21,6 +23,7 @@ CONTENTS = (
     "/etc/kubernetes/pool-approver/pools.json",
     "/etc/firewalld/zones/trusted.xml",
     "/etc/ufw/user.rules",
+    "/etc/ufw/user6.rules",
     "/sys/fs/selinux/enforce",
 )
 
@@ -41,7 +44,11 @@ def for_changes(topology: Mapping[str, Any], name: str, setting: Setting) -> dic
     return {
         **_node_and_member(topology, name, setting),
         **({"objects_server": f"https://127.0.0.1:{topology['api']['port']}"} if "master" in host["kinds"] else {}),
-        "commands": list(dict.fromkeys([*COMMANDS, *(setting("node_packages") or ())])),
+        "commands": list(
+            dict.fromkeys(
+                [*COMMANDS, *(VIRTUAL_ADDRESS_PACKAGES if "virtual_address" in host["kinds"] else ()), *(setting("node_packages") or ())]
+            )
+        ),
         "contents": (*CONTENTS, EVENTS_BOOTSTRAP) if "etcd_events" in host["kinds"] else CONTENTS,
         "features": host["requirements"]["features"],
         "modules": host["expects"]["modules"],
@@ -56,11 +63,23 @@ def _node_and_member(topology: Mapping[str, Any], name: str, setting: Setting) -
     host, logs = topology["hosts"][name], setting("etcd_log_directory")
     events = (setting("etcd_events_directory") or "/var/lib/etcd-events") if "etcd_events" in host["kinds"] else ""
     return {
+        **({"network": network} if (network := _network(topology, host)) else {}),
         "node": {"name": host["name"], "server": topology["api"]["local"] if "node" in host["kinds"] else ""},
         **({"etcd_directory": _data_directory(setting)} if "etcd" in host["kinds"] else {}),
         **({"etcd_events_directory": events} if events else {}),
         **({"etcd_log_directory": f"{logs}/wal"} if logs else {}),
     }
+
+
+def _network(topology: Mapping[str, Any], host: Mapping[str, Any]) -> dict[str, Any]:
+    is_master, api = "master" in host["kinds"], topology["api"]
+    asked = {
+        "abilities": list(host["expects"]["abilities"]),
+        "ipv6": bool(host["address_ipv6"]),
+        "policies_server": is_master and f"https://127.0.0.1:{api['port']}",
+        "virtual_address": is_master and api["virtual_address"],
+    }
+    return {name: value for name, value in asked.items() if value}
 
 
 def _data_directory(setting: Setting) -> str:

@@ -73,8 +73,16 @@ class Definition:
         own = {**settings, "inventory_hostname": HOST, "inventory_dir": self._topology["inventory_directory"]}
         given = _pool_settings.evaluator(self._action._templar, self._task_vars, own)
         runtime, logs = (given.for_roles(name) for name in ("container_runtime_name", "node_logs"))
-        host = {"name": _model.NAME_MARK, "address": _model.ADDRESS_MARK, "zone": "", "region": "", "labels": {}, "taints": []}
-        host["kinds"] = ["node", "worker", runtime, *(["node_logs"] if logs else [])]
+        host = {
+            "name": _model.NAME_MARK,
+            "address": _model.ADDRESS_MARK,
+            "address_ipv6": "",
+            "zone": "",
+            "region": "",
+            "labels": {},
+            "taints": [],
+        }
+        host["kinds"] = ["node", "worker", runtime, *(["node_logs"] if logs else []), *self._topology["network"]["node_kinds"]]
         observation = {
             "commands": {},
             "components": {},

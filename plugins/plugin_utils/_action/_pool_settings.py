@@ -23,6 +23,8 @@ NOT_FOR_POOLS = {
     **dict.fromkeys(("node_labels", "node_zone", "node_region"), "Use labels of the pool"),
     "node_taints": "Use taints of the pool",
     "node_address": "Use network of the pool",
+    "node_address_ipv6": "Pools have no IPv6",
+    "node_ignores_network_policy": "Use an image whose kernel can enforce policies",
     "node_metrics": "Run a DaemonSet for the metrics of its machines",
     "node_firewall_networks": "Open the firewall in the image of its machines",
     **dict.fromkeys(("flannel_store", "flannel_backend", "flannel_network"), "Set it in group_vars/all.yml, for all nodes"),

@@ -7,9 +7,10 @@ from __future__ import annotations
 
 import dataclasses
 import os
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks, _record, _scale, _topology
@@ -19,17 +20,23 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _au
 VARIABLE = "cluster_pod_network"
 
 
-def with_scale(inventory: Inventory, store: _authority.AuthorityStore | None) -> tuple[Inventory, list[Problem]]:
-    """Add the record to the inventory, and the default of the pod network that follows from it."""
+def with_scale(
+    inventory: Inventory, store: _authority.AuthorityStore | None, *, abilities: Collection[str] = ()
+) -> tuple[Inventory, list[Problem]]:
+    """Add the record to the inventory, and the default of the pod network that follows from it. C(abilities) are those of all kernels of a new cluster."""
     if store is None:
         return inventory, []
     try:
         recorded = _read(store)
     except (_local.LocalError, _record.RecordError) as error:
-        remedy = f"Restore it from a backup. Or delete it, and set {VARIABLE} and cluster_events_store to what the cluster has"
+        chosen_names = "cluster_etcd_preference, cluster_network_policy, workers_kube_proxy_mode"
+        remedy = (
+            f"Restore it from a backup. Or delete it, and set {VARIABLE}, {chosen_names} and cluster_events_store to what the cluster has"
+        )
         return inventory, [Problem(place=store.directory, what=str(error).rstrip("."), remedy=remedy)]
     is_new = not os.path.exists(store.path(_authority.SIGNING_KEY))
-    scale = dataclasses.replace(recorded, events_by_size=recorded.events_by_size or is_new, snapshots=recorded.snapshots or is_new)
+    chosen: dict[str, Any] = {name: name in abilities or name not in _abilities.NEEDS for name in _scale.CHOICES}
+    scale = dataclasses.replace(recorded, **chosen) if is_new else recorded
     inventory = dataclasses.replace(inventory, scale=scale, is_new=is_new)
     if recorded.pod_network:
         return _with_network(inventory, recorded.pod_network), []
@@ -49,7 +56,7 @@ def record(store: _authority.AuthorityStore, topology: Mapping[str, Any], *, app
             _local.write_private(store.path(_scale.FILE), _scale.render(now))
         except _local.LocalError:
             # A read-only folder has to keep working. Its size then follows the inventory in both directions.
-            if now.pod_network == former.pod_network:
+            if (now.pod_network, now.policies) == (former.pod_network, former.policies):
                 return []
             raise
     return _scale.steps(former, now)

@@ -128,7 +128,9 @@ def _including(resource: str) -> set[str]:
 
 
 def _unit_problems(settings: Settings) -> Iterator[Problem]:
-    known = [component.name for component in _component_table.components() if not component.role]
+    known = [
+        name for one in _component_table.components() if not one.role for name in (one.name, *(f"{one.name}.{file}" for file in one.files))
+    ]
     for host, values in settings.values.items():
         unknown = [unit for unit in values.get(UNIT_TEMPLATES, {}) if unit not in known]
         if unknown:

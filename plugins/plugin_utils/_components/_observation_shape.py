@@ -164,6 +164,14 @@ SECTIONS: Mapping[str, Shape] = {
         }
     ),
     "missing_artifacts": items(TEXT),
+    "network": fields(
+        {"abilities": by_name(nullable(TEXT))},
+        {
+            "ipv6": fields({"addresses": by_name(TEXT), "advertised": items(TEXT)}),
+            "policies": nullable(items(TEXT)),
+            "virtual_address": fields({"links": items(TEXT), "managed": BOOLEAN, "owner": TEXT}),
+        },
+    ),
     "node": nullable(_NODE),
     "objects": nullable(by_name(nullable(TEXT))),
     "compressions": items(TEXT),
@@ -176,11 +184,12 @@ SECTIONS: Mapping[str, Shape] = {
     "system": _SYSTEM,
     "unmanaged_services": items(TEXT),
 }
-WHOLE = {name: shape for name, shape in SECTIONS.items() if name not in ("etcd_events", "restarts")}
+ON_REQUEST = {name: SECTIONS[name] for name in ("etcd_events", "network")}
+WHOLE = {name: shape for name, shape in SECTIONS.items() if name not in (*ON_REQUEST, "restarts")}
 """Sections that the module host_facts always returns. Other modules return only the sections that they changed."""
 
 
 def problem(observation: Any, *, whole: bool) -> str:
     """The first error in an observation; empty if it is valid. If not `whole`, sections may be missing."""
-    shape = fields(WHOLE, {"etcd_events": SECTIONS["etcd_events"]}) if whole else fields({}, SECTIONS)
+    shape = fields(WHOLE, ON_REQUEST) if whole else fields({}, SECTIONS)
     return next(shape("observation", observation), "")

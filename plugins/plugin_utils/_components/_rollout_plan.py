@@ -32,6 +32,8 @@ REMOVE = "remove"
 
 API_SERVER = "kube-apiserver"
 EVENTS = "etcd-events"
+SERVING = ("etcd-load-balancer", API_SERVER)
+"""The API of a master is down without either, so they change in one step."""
 
 _JOINS = "before, all members are healthy; after, it has caught up and votes"
 _RESTARTS = "before, the other members have a quorum and one of them leads; after, all members agree"
@@ -194,7 +196,7 @@ def _member_steps(actions: Mapping[str, str], cluster: Cluster, *, component: st
 
 def _control_plane_steps(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[RolloutStep]:
     changed = {host: plans[host].control_plane for host in sorted(plans) if _restarts(plans[host].control_plane)}
-    servers = [(host, {API_SERVER: actions[API_SERVER]}) for host, actions in changed.items() if API_SERVER in actions]
+    servers = [(host, own) for host, actions in changed.items() if (own := {name: actions[name] for name in SERVING if name in actions})]
     controllers: dict[bool, list[tuple[str, Mapping[str, str]]]] = {False: [], True: []}
     for leading, found in controllers.items():
         for host, actions in changed.items():
@@ -206,7 +208,9 @@ def _control_plane_steps(plans: Mapping[str, HostPlan], cluster: Cluster) -> lis
             if chosen:
                 found.append((host, chosen))
     return [
-        *_one_by_one(RESTART_API_SERVERS, sorted(servers, key=lambda server: (server[0], API_SERVER) not in cluster.down)),
+        *_one_by_one(
+            RESTART_API_SERVERS, sorted(servers, key=lambda server: all((server[0], name) not in cluster.down for name in SERVING))
+        ),
         *_one_by_one(RESTART_CONTROLLERS, controllers[False]),
         *_one_by_one(RESTART_LEADING_CONTROLLERS, controllers[True]),
     ]
@@ -232,7 +236,7 @@ def _reboot_steps(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[Rollo
     alone = [host for host in hosts if host in cluster.masters or host in cluster.members]
 
     def order(host: str) -> tuple[bool, bool, bool]:
-        is_down = any((host, name) in cluster.down for name in ("etcd", EVENTS, API_SERVER))
+        is_down = any((host, name) in cluster.down for name in ("etcd", EVENTS, *SERVING))
         return not is_down, host == cluster.leader, host in cluster.leaders.values()
 
     workers = batches([host for host in hosts if host not in alone], cluster.batch)

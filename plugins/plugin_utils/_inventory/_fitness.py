@@ -12,10 +12,11 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan as _artifacts_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network
 
 OLDEST_PYTHON = (3, 9)
 SELINUX_ENFORCES = "/sys/fs/selinux/enforce"
-RED_HAT_NAMES = {"conntrack": "conntrack-tools", "iptables": "iptables-nft", "mount": "util-linux"}
+RED_HAT_NAMES = {"conntrack": "conntrack-tools", "iproute2": "iproute", "iptables": "iptables-nft", "mount": "util-linux"}
 """Packages that have another name than in Debian."""
 
 FIREWALLD = "firewalld"
@@ -156,7 +157,13 @@ def setting_changes(settings: Mapping[str, Any], *, recorded: str) -> list[str]:
         return []
     if not isinstance(former, dict):
         return []
-    return [f"{name} from {former[name]} to {value}" for name, value in settings.items() if former.get(name, value) != value]
+    if former:
+        former, settings = {**_network.UNRECORDED, **former}, {**_network.UNRECORDED, **settings}
+    return [
+        f"{name} from {former[name] or 'empty'} to {value or 'empty'}"
+        for name, value in settings.items()
+        if former.get(name, value) != value
+    ]
 
 
 def setting_problems(settings: Mapping[str, Any], *, recorded: str) -> list[str]:

@@ -14,7 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import n
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.module_utils._settings import merge
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _label_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import KUBERNETES, Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._unit_arguments import scalar
 
 Findings = Iterator[tuple[str, str]]
@@ -222,7 +222,7 @@ def _api_server(host: _Host) -> Findings:
 
 def _controllers(host: _Host) -> Findings:
     flags = host.flags(CONTROLLERS)
-    if host.value("flannel_store") != "etcd":
+    if host.inventory.flannel_store == KUBERNETES:
         given, pods = _ipv4(flags.get("cluster-cidr", "")), network(host.value("cluster_pod_network"))
         if given and pods and not given.subnet_of(pods):
             yield _differs(host, CONTROLLERS, "cluster-cidr", setting="cluster_pod_network")

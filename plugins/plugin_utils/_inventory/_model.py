@@ -19,6 +19,7 @@ GROUPS = ("masters", "workers", "etcd", "etcd_spares")
 LEAVING, LEAVING_ETCD = "leaving", "leaving_etcd"
 
 KUBERNETES = "kubernetes"  # the default store of flannel; the other one is etcd
+NONE = "none"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -78,6 +79,9 @@ class Inventory:
 
     @functools.cached_property
     def flannel_store(self) -> str:
+        """Empty without flannel."""
+        if self.nodes and self.of(self.nodes[0], "cluster_network", "") == NONE:
+            return ""
         return str(self.option(self.nodes[0], "flannel_store") or KUBERNETES) if self.nodes else KUBERNETES
 
     @functools.cached_property

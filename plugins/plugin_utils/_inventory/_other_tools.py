@@ -41,6 +41,8 @@ VARIABLES = _by_name(
         "cluster_api_port": "SECURE_PORT apiserver_port kube_apiserver_port",
         "cluster_domain": "CLUSTER_DNS_DOMAIN cluster_dns_domain",
         "cluster_name": "CLUSTER_NAME k8s_cluster_name kubernetes_cluster_name",
+        "cluster_network": "CLUSTER_NETWORK kube_network_plugin",
+        "cluster_pod_network_ipv6": "enable_dual_stack_networks ipv6_stack",
         "cluster_pod_network": "CLUSTER_CIDR cluster_cidr cluster_pod_cidr cluster_pod_subnet k8s_pod_network kube_pods_subnet "
         "kubernetes_pod_network pod_cidr pod_network pod_network_cidr pod_subnet",
         "cluster_service_network": "SERVICE_CIDR cluster_service_cidr cluster_service_subnet kube_service_addresses service_cidr service_subnet",
@@ -75,8 +77,6 @@ INSTALLER_GROUPS = frozenset(("k3s_cluster", "kube_control_plane", "kube_master"
 
 FIXED = _by_name(
     {
-        "the pod network is always flannel": "CLUSTER_NETWORK kube_network_plugin",
-        "the networks are IPv4 only": "enable_dual_stack_networks ipv6_stack",
         "a node is named after its host in the inventory": "k8s_nodename kube_override_hostname",
     }
 )
@@ -136,6 +136,8 @@ def _is_harmless(inventory: Inventory, host: str, *, name: str, value: Any) -> b
     if name == "api_endpoint":
         return any(value in (master, inventory.connection(master), inventory.address(master)) for master in inventory.masters)
     ours = VARIABLES.get(name) or COMMON_VARIABLES.get(name, "")
+    if ours == "workers_kube_proxy_mode":
+        return not inventory.is_new and value == ("nftables" if inventory.scale.nftables else "iptables")
     default = inventory.defaults.get(ours, inventory.host_defaults.get(ours))
     # A version may start with v, and a domain may end with a dot.
     return str(value).lower().removeprefix("v").removesuffix(".") in (HARMLESS.get(name), str(default)) or default == {"Type": value}

@@ -20,6 +20,15 @@ FILE = "scale.json"
 WIDE_POD_NETWORK = "10.244.0.0/14"
 """The default of new clusters. It has room for 1,024 nodes, and contains the default of the others."""
 
+CHOICES = {
+    "events_by_size": "the size decides where Events are stored",
+    "snapshots": "members save daily snapshots by default",
+    "local_etcd": "API servers prefer the member of etcd on their own host by default",
+    "nftables": "kube-proxy uses nftables by default",
+    "policies": "the kernels can enforce NetworkPolicies",
+}
+"""Defaults that only new clusters get."""
+
 
 @dataclasses.dataclass(frozen=True)
 class Scale:
@@ -31,6 +40,9 @@ class Scale:
         pod_network: the default of cluster_pod_network that the cluster was built with; empty for that of the role.
         events_by_size: whether the size decides where Events are stored. Older clusters may lack the ports, disk or memory for a second etcd.
         snapshots: whether members save daily snapshots by default. Older clusters may lack the space.
+        local_etcd: whether API servers prefer the member on their own host by default. Older clusters may lack the ports.
+        nftables: whether kube-proxy has this mode by default. It serves NodePorts on fewer addresses.
+        policies: whether NetworkPolicies are enforced by default. Those of older clusters may block what works today.
     """
 
     size: int = _size_table.SIZES[0]
@@ -38,6 +50,9 @@ class Scale:
     pod_network: str = ""
     events_by_size: bool = False
     snapshots: bool = False
+    local_etcd: bool = False
+    nftables: bool = False
+    policies: bool = False
 
 
 def grown(former: Scale, *, nodes: int, in_pools: int, chosen: int) -> Scale:
@@ -51,7 +66,7 @@ def parse(content: bytes | None) -> Scale:
         return Scale()
     try:
         values = json.loads(content)
-        choices = {name: values.get(name) is True for name in ("events_by_size", "snapshots")}
+        choices = {name: values.get(name) is True for name in CHOICES}
         found = Scale(values["size"], values["without_pools"], values["pod_network"], **choices)
         if {found.size, found.without_pools} <= set(_size_table.SIZES) and (found.pod_network == "" or network(found.pod_network)):
             return found
@@ -70,6 +85,5 @@ def steps(former: Scale, now: Scale) -> list[str]:
     return [
         *([f"record the pod network {now.pod_network} in {FILE}"] if now.pod_network != former.pod_network else []),
         *([f"record in {FILE} that the settings are those for up to {now.size} nodes"] if sizes else []),
-        *([f"record in {FILE} that the size decides where Events are stored"] if now.events_by_size != former.events_by_size else []),
-        *([f"record in {FILE} that members save daily snapshots by default"] if now.snapshots != former.snapshots else []),
+        *(f"record in {FILE} that {words}" for name, words in CHOICES.items() if getattr(now, name) and not getattr(former, name)),
     ]

@@ -149,7 +149,10 @@ def _network_problems(inventory: Inventory) -> Iterator[Problem]:
         text = inventory.setting(name)
         parsed = network(text)
         if parsed is None:
-            yield _problem(name, reason=f"{show(text)} is no IPv4 network such as 10.244.0.0/16 (no bits set beyond the prefix)")
+            remedy = f"Give it the IPv4 network only. For dual stack, set {name}_ipv6 too" if ":" in text else ""
+            yield _problem(
+                name, reason=f"{show(text)} is no IPv4 network such as 10.244.0.0/16 (no bits set beyond the prefix)", remedy=remedy
+            )
         else:
             found[name] = parsed
     services = found.get("cluster_service_network")
@@ -214,7 +217,8 @@ def _flannel_problems(inventory: Inventory) -> Iterator[Problem]:
 def _subnets(inventory: Inventory) -> tuple[int, int] | None:
     """How many subnets the pod network has for nodes, and their prefix. None if the settings do not tell."""
     pods = network(inventory.setting("cluster_pod_network"))
-    if pods is None or not inventory.masters:
+    # A CNI of the user may assign addresses by itself.
+    if pods is None or not inventory.masters or not inventory.flannel_store:
         return None
     if inventory.flannel_store == KUBERNETES:
         flags = inventory.of(inventory.masters[0], "masters_controller_manager_flags", {})

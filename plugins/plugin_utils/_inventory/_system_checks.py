@@ -14,6 +14,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import OWN_NETWORK
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, printable
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _fitness, _identity, _ports
 
@@ -74,7 +75,7 @@ def member_problems(host: Host, observation: Observation) -> list[str]:
 def _address(host: Host, observation: Observation) -> Iterator[Finding]:
     if host["address"] not in observation["system"]["addresses"]:
         yield Finding(
-            f"None of its interfaces has its address {host['address']}, on which kubelet, flannel and etcd have to listen. It has "
+            f"None of its interfaces has its address {host['address']}, on which kubelet, the pod network and etcd have to listen. It has "
             f"{_addresses.listed(_addresses.candidates(observation))}. Set node_address to one of these. A public address belongs into ansible_host.",
             stops=_identity.of(observation).address != host["address"],
         )
@@ -150,7 +151,12 @@ def _node_problems(host: Host, system: Mapping[str, Any]) -> Iterator[str]:
             f"Its {resolver['path']} has the name server {resolver['loopback']}, which pods such as CoreDNS cannot reach. Write a file in the format of "
             "resolv.conf with servers that they can reach, and set resolvConf in workers_kubelet_config to its path."
         )
-    if cni and posixpath.basename(cni["path"]) < OWN_CNI and not set(cni["types"]) & set(CNI_OF_ADDONS):
+    if (
+        cni
+        and OWN_NETWORK not in host["kinds"]
+        and posixpath.basename(cni["path"]) < OWN_CNI
+        and not set(cni["types"]) & set(CNI_OF_ADDONS)
+    ):
         yield (
             f"Its pods would use {cni['path']} of another network instead of flannel, because it is the first by name. Move that file out of its folder."
         )

@@ -15,6 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
     address,
     address_problem,
     endpoint,
+    ipv6_address,
     is_domain,
     node_name,
 )
@@ -26,16 +27,17 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _group_checks,
     _host_checks,
     _label_checks,
+    _network,
+    _network_checks,
     _pool_checks,
     _ports,
     _scale,
     _setting_checks,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import KUBERNETES, Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
 CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane:NoSchedule"
 LOOPBACK = "127.0.0.1"
-DNS_INDEX = 10  # by convention the DNS Service has the tenth address of the service network
 STACKED = "stacked"
 EXTERNAL = "external"
 
@@ -69,6 +71,7 @@ class Expectations:
         moved_ports: default ports that the host does not use.
         own_resolver: whether the inventory names the file with the name servers of pods.
         own_programs: whether containerd may be another build than the official one.
+        abilities: what its kernel is asked for, and whether it needs that.
     """
 
     modules: tuple[str, ...]
@@ -76,6 +79,7 @@ class Expectations:
     moved_ports: tuple[int, ...]
     own_resolver: bool
     own_programs: bool
+    abilities: Mapping[str, bool]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -85,12 +89,14 @@ class Host:
     Attributes:
         name: its name in Kubernetes and in certificates. Its member of etcd has the name of the inventory.
         address: its address for other hosts; empty until a run has found it.
+        address_ipv6: its second address in a dual-stack cluster; empty in others.
         address_is_set: whether that is its node_address.
         outside: another address or a DNS name at which the control node reaches it; empty if there is none.
     """
 
     name: str
     address: str
+    address_ipv6: str
     address_is_set: bool
     outside: str
     peer_url: str
@@ -112,6 +118,8 @@ class Api:
     balanced: bool
     endpoint: str
     has_own_endpoint: bool
+    virtual_address: str
+    virtual_router_id: int
     servers: Mapping[str, str]
     names: tuple[str, ...]
     addresses: tuple[str, ...]
@@ -129,6 +137,7 @@ class Topology:
     images: Mapping[str, Mapping[str, str]]
     components: tuple[str, ...]
     networks: Mapping[str, str]
+    network: _network.Network
     flannel_store: str
     fixed_settings: Mapping[str, str]
     has_cloud_provider: bool
@@ -175,6 +184,7 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     yield from _expulsion.problems(inventory.hosts, inventory.expulsions)
     yield from _label_checks.problems(inventory)
     yield from _setting_checks.problems(inventory)
+    yield from _network_checks.problems(inventory)
     yield from _pool_checks.problems(inventory)
 
 
@@ -190,6 +200,9 @@ def topology(inventory: Inventory) -> Topology:
     scale = _scale.grown(inventory.scale, nodes=len(inventory.nodes), in_pools=_pool_checks.maximum(inventory), chosen=chosen)
     by_size = _size_table.settings(size=scale.size, without_pools=scale.without_pools, masters=len(masters))
     events = etcd if _separates_events(inventory, by_size) else ()
+    binaries = {name: f"{directory}/{name}/{version}" for name, version in versions.items() if name not in _version.IMAGES}
+    network = _network.network(inventory, binaries=binaries)
+    hosts = {host: _host(inventory, host, programs=directory, network=network, events=host in events) for host in inventory.hosts}
     return Topology(
         scale=scale,
         by_size=by_size,
@@ -199,7 +212,7 @@ def topology(inventory: Inventory) -> Topology:
         domain=inventory.setting("cluster_domain"),
         layout=STACKED if etcd == masters else EXTERNAL,
         versions=versions,
-        binaries={name: f"{directory}/{name}/{version}" for name, version in versions.items() if name not in _version.IMAGES},
+        binaries=binaries,
         images={name: image.references(versions[name]) for name, image in _version.IMAGES.items()},
         components=tuple(component.name for component in _component_table.components()),
         flannel_store=store,
@@ -207,7 +220,8 @@ def topology(inventory: Inventory) -> Topology:
             "cluster_domain": inventory.setting("cluster_domain"),
             "cluster_pod_network": inventory.setting("cluster_pod_network"),
             "cluster_service_network": str(services),
-            "flannel_store": store,
+            **({"flannel_store": store} if store else {}),
+            **_network.fixed_settings(network),
             **_prefixes(inventory, store=store),
         },
         has_cloud_provider=inventory.setting("cluster_cloud_provider") == "external",
@@ -215,11 +229,13 @@ def topology(inventory: Inventory) -> Topology:
         pipeline={name: inventory.setting(f"cluster_plan_{name}") for name in ("json", "markdown", "fail_on_drift", "approved")},
         pools=_pool_checks.pools(inventory),
         networks={"pods": inventory.setting("cluster_pod_network"), "services": str(services)},
-        services={"api": str(services[1]), "dns": str(services[DNS_INDEX])},
+        services={"api": str(services[1]), "dns": network.dns[0]},
         api=_api(inventory, service=str(services[1])),
-        hosts={host: _host(inventory, host, programs=directory, events=host in events) for host in inventory.hosts},
+        hosts=hosts,
+        network=network,
         leaving={
-            host: dataclasses.replace(_host(inventory, host, programs=directory), kinds=kinds) for host, kinds in inventory.leaving.items()
+            host: dataclasses.replace(_host(inventory, host, programs=directory, network=network), kinds=kinds)
+            for host, kinds in inventory.leaving.items()
         },
         in_use=tuple(host for host in inventory.hosts if host not in unused_spares),
         etcd=tuple(etcd),
@@ -248,7 +264,7 @@ def _separates_events(inventory: Inventory, by_size: Mapping[str, Any]) -> bool:
 def _prefixes(inventory: Inventory, *, store: str) -> dict[str, str]:
     """Where etcd has the objects and the subnets. With another prefix, the cluster would look empty."""
     prefixes = {inventory.of(host, "masters_api_server_flags", {}).get("etcd-prefix") or "/registry" for host in inventory.masters}
-    of_flannel = {} if store == KUBERNETES else {"flannel_etcd_prefix": str(inventory.option(inventory.nodes[0], "flannel_etcd_prefix"))}
+    of_flannel = {} if store != "etcd" else {"flannel_etcd_prefix": str(inventory.option(inventory.nodes[0], "flannel_etcd_prefix"))}
     return {"etcd-prefix in masters_api_server_flags": ", ".join(sorted(map(str, prefixes))), **of_flannel}
 
 
@@ -262,10 +278,11 @@ def _outside(inventory: Inventory, host: str) -> str:
 def _api(inventory: Inventory, *, service: str) -> Api:
     port = inventory.setting("cluster_api_port")
     balanced = inventory.setting("cluster_api_balanced")
-    text = inventory.setting("cluster_api_endpoint")
+    virtual = inventory.setting("cluster_api_virtual_address")
+    text = inventory.setting("cluster_api_endpoint") or (virtual and f"{virtual}:{port}")
     parsed = endpoint(text)
     outside = [name for host in inventory.masters if (name := _outside(inventory, host))]
-    extra_names = [*inventory.setting("cluster_api_names"), *([parsed[0]] if parsed else []), *outside]
+    extra_names = [*inventory.setting("cluster_api_names"), *([parsed[0]] if parsed else []), *outside, *([virtual] if virtual else [])]
     cluster = (
         "kubernetes",
         "kubernetes.default",
@@ -280,6 +297,8 @@ def _api(inventory: Inventory, *, service: str) -> Api:
         balanced=balanced,
         endpoint=f"https://{public_endpoint}",
         has_own_endpoint=bool(text),
+        virtual_address=virtual,
+        virtual_router_id=inventory.setting("cluster_api_virtual_router_id") or int(virtual.rpartition(".")[2] or 0) or 255,
         servers={host: f"https://{inventory.address(host)}:{port}" for host in inventory.masters},
         names=tuple(sorted({*cluster, "localhost", *(name for name in extra_names if not address(name))})),
         addresses=tuple(sorted({LOOPBACK, service, *(name for name in extra_names if address(name))}, key=ipaddress.IPv4Address)),
@@ -290,7 +309,7 @@ def _url(inventory: Inventory, host: str, port: int) -> str:
     return f"https://{inventory.address(host)}:{port}"
 
 
-def _host(inventory: Inventory, host: str, *, programs: str, events: bool = False) -> Host:
+def _host(inventory: Inventory, host: str, *, programs: str, network: _network.Network, events: bool = False) -> Host:
     member, master, worker = host in inventory.etcd, host in inventory.masters, inventory.is_worker(host)
     kinds = {
         "etcd": member,
@@ -303,6 +322,7 @@ def _host(inventory: Inventory, host: str, *, programs: str, events: bool = Fals
         "metrics_server": master and bool(inventory.of(host, "addons_metrics_server", False)),
         "pool_approver": master and bool(inventory.of(host, "cluster_pools", {})),
         **{name: (master or worker) and inventory.option(host, "container_runtime_name") == name for name in _component_table.RUNTIMES},
+        **dict.fromkeys(_network.kinds(inventory, host, network), master or worker),
     }
     taints = list(inventory.of(host, "node_taints", []))
     if master and not worker and CONTROL_PLANE_TAINT not in taints:
@@ -310,6 +330,7 @@ def _host(inventory: Inventory, host: str, *, programs: str, events: bool = Fals
     return Host(
         name=node_name(host),
         address=inventory.address(host),
+        address_ipv6=str(ipv6_address(inventory.of(host, "node_address_ipv6", "")) or "") if network.pods[1:] else "",
         address_is_set=bool(inventory.of(host, "node_address", "")),
         outside=_outside(inventory, host),
         peer_url=_url(inventory, host, _ports.ETCD_PEER),
@@ -328,6 +349,7 @@ def _host(inventory: Inventory, host: str, *, programs: str, events: bool = Fals
         expects=Expectations(
             modules=tuple(inventory.option(host, "node_modules") or ()) if master or worker else (),
             programs_directory=programs,
+            abilities=_network.abilities(inventory, host, network) if master or worker else {},
             moved_ports=_moved_ports(inventory, host),
             own_resolver="resolvConf" in inventory.of(host, "workers_kubelet_config", {}),
             own_programs=inventory.of(host, "artifacts_source", "") == "directory"

@@ -14,7 +14,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any, Callable
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._timer_plan import is_calendar
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import is_path, network
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import ipv6_network, is_path, network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
 
@@ -120,6 +120,7 @@ _PASSPHRASE = Rule("a text of at least 16 characters", lambda value: value == ""
 
 RULES: Mapping[str, Rule] = {
     "addons_coredns_replicas": _numbers("a number of pods", 1),
+    "cluster_api_virtual_router_id": _numbers("a number", 0, 255),
     "cluster_history_length": _numbers("a number of runs", 1),
     "cluster_remote_keep": _KEPT,
     "cluster_size": _numbers("a number of nodes", 0),
@@ -154,7 +155,9 @@ RULES: Mapping[str, Rule] = {
     "masters_shutdown_delay": _texts("a duration, such as 3s or 1m30s,", _DURATION),
     "node_answer_timeout": _numbers("a number of seconds", 1),
     "node_clock_skew": _numbers("a number of seconds", 0.1),
-    "node_firewall_networks": Rule("an IPv4 network, such as 192.0.2.0/24,", lambda value: network(value) is not None),
+    "node_firewall_networks": Rule(
+        "an IPv4 network, such as 192.0.2.0/24, or an IPv6 network", lambda value: bool(network(value) or ipv6_network(value))
+    ),
     "node_free_space": _BYTES,
     "node_journald_config": Rule("a name of a setting of journald and its value on one line", _is_journald_setting),
     "node_modules": _texts("a name of a kernel module, such as br_netfilter,", _KERNEL_MODULE),

@@ -10,12 +10,13 @@ import re
 from collections.abc import Collection, Iterable
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion
 
 PATH = "/etc/kubernetes/kube-apiserver/authorization.yaml"
 
-USERS = {"system:node:{}": "system:nodes", "system:kube-proxy:{}": "quorate:kube-proxies", "system:flannel:{}": "quorate:flannel"}
+USERS = {one.identity.prefix + "{}": one.identity.group for one in _component_table.components() if one.identity}
 """Kubernetes users of each node, with their group, as in the certificates of the role pki."""
 
 FORMER_USER = "system:kube-proxy"

@@ -24,7 +24,7 @@ KUBERNETES = tuple(name for name, package in PACKAGES.items() if package == "kub
 """Components that have the version of Kubernetes."""
 
 # A node is not ready if one of these does not run.
-NODE = (*_component_table.of_role("container_runtime"), "flanneld", "kubelet")
+NODE = (*_component_table.of_role("container_runtime"), *_component_table.of_pod_network(), "kubelet")
 
 MEMBERS = tuple(_component_table.of_role("etcd"))
 
@@ -163,7 +163,7 @@ def health_problems(
     found = []
     not_ready = {name: server["cause"] for name, server in (cluster.get("servers") or {}).items() if server["cause"]}
     for name, cause in sorted(not_ready.items()):
-        if len(not_ready) > 1 or not _is_repaired(observations.get(name), "kube-apiserver"):
+        if len(not_ready) > 1 or not any(_is_repaired(observations.get(name), one) for one in ("etcd-load-balancer", "kube-apiserver")):
             found.append(f"The API server of {name} is not ready: {cause}")
     nodes = [node for node in cluster.get("nodes") or [] if node["name"] in observations]
     nodes_must_be_ready = upgrades or any(node["ready"] for node in nodes)

@@ -11,6 +11,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, TypeVar
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+
 Value = TypeVar("Value")
 
 ETCD, API_SERVER, LOAD_BALANCER = "etcd", "kube-apiserver", "api-load-balancer"
@@ -64,8 +66,9 @@ CERTIFICATES: Mapping[str, Mapping[str, str]] = {
     "node": {
         "/etc/kubernetes/kubelet/client.crt": "kubernetes",
         "/etc/kubernetes/kubelet/serving.crt": "kubernetes",
-        "/etc/kubernetes/kube-proxy/pki/client.crt": "kubernetes",
     },
+    "kube_proxy": {"/etc/kubernetes/kube-proxy/pki/client.crt": "kubernetes"},
+    **{one.name: {one.certificate: "kubernetes"} for one, _identity in _component_table.identified()},
     "node_metrics": {"/etc/kubernetes/metrics-proxy/serving.crt": "kubernetes"},
     "pool_approver": {"/etc/kubernetes/pool-approver/client.crt": "kubernetes"},
     "metrics_server": {"/etc/kubernetes/metrics-server/serving.crt": "kubernetes"},
@@ -88,7 +91,9 @@ READERS: Mapping[str, Mapping[str, tuple[str, ...]]] = {
         "kube-controller-manager": (KUBERNETES_CA, CONTROLLER_SIGNING_KEY, POOL_SIGNER),
         "pool-approver": (KUBERNETES_CA,),
     },
-    "node": {"kubelet": (KUBERNETES_CA,), "kube-proxy": (KUBERNETES_CA,)},
+    "node": {"kubelet": (KUBERNETES_CA,)},
+    "kube_proxy": {"kube-proxy": (KUBERNETES_CA,)},
+    **{one.name: {one.name: (KUBERNETES_CA,)} for one, _identity in _component_table.identified()},
     "node_metrics": {"metrics-proxy": (KUBERNETES_CHAIN,)},
     "flannel_kubernetes": {"flanneld": (KUBERNETES_CA,)},
     "flannel_etcd": {"flanneld": (ETCD_CA,)},
@@ -100,5 +105,8 @@ def of_host(table: Mapping[str, Mapping[str, Value]], topology: Mapping[str, Any
     """The entries of a table for one host. Its kinds come from the topology, because a compromised host could hide one."""
     kinds = list(topology["hosts"][host]["kinds"])
     if "node" in kinds:
+        kinds += ["kube_proxy"] * (_component_table.OWN_PROXY not in kinds)
         kinds.append(f"flannel_{topology['flannel_store']}")
+    # Several standalone components may have one kind, so their entries are under their names.
+    kinds += [one.name for one, _identity in _component_table.identified() if one.name in _component_table.on_host(kinds)]
     return {name: value for kind in kinds for name, value in table.get(kind, {}).items()}

@@ -10,11 +10,12 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import RESTART, START, UNCHANGED, host_action
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._rollout_plan import HostPlan, RolloutStep
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._bootstrap_plan import BOOTSTRAP
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness, _network_findings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS, LEAVING, LEAVING_ETCD
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _pool_secrets
@@ -46,6 +47,8 @@ def cluster(topology: Topology, groups: Mapping[str, Sequence[str]], *, leaves_o
         hooks=list(topology["hooks"]),
         cloud_masters=list(topology["masters"]) if topology["has_cloud_provider"] else [],
         cloud_nodes=list(topology["nodes"]) if topology["has_cloud_provider"] else [],
+        own_network_masters=list(topology["masters"]) if topology["network"]["is_own"] else [],
+        own_network_nodes=list(topology["nodes"]) if topology["network"]["is_own"] else [],
     )
 
 
@@ -87,7 +90,13 @@ def survey(topology: Topology, observations: Mapping[str, Observation], *, conne
     members = [name for name in topology["etcd"] if name in observations]
     events = [name for name in members if "etcd_events" in topology["hosts"][name]["kinds"]]
     former_events = [] if events else [name for name in members if _rollout_plan.EVENTS in observations[name]["components"]]
+    is_own = topology["network"]["is_own"]
+    ready = {name: _readiness.condition(one.get("node") or {}, "Ready") for name, one in observations.items()} if is_own else {}
     return _model.Survey(
+        abilities=_network_findings.common_abilities(topology, observations) if topology.get("is_new") else [],
+        without_network=[name for name, one in ready.items() if _readiness.NO_NETWORK in (one.get("message") or "")],
+        # A run without masters adds workers to a cluster that works.
+        has_network=not is_own or not masters or any(one.get("status") == "True" for one in ready.values()),
         hosts=list(observations),
         to_compare=list(observations),
         nodes_to_compare=[name for name in topology["nodes"] if name in observations],
@@ -229,7 +238,7 @@ def replacement(
         resumes: whether an interrupted run has recorded a replacement. Then each API server lacks the address of its spare already.
         has_events: whether the etcd for Events has a quorum.
     """
-    expected = {_rollout_plan.API_SERVER} if resumes else set()
+    expected = set(_rollout_plan.SERVING) if resumes else set()
     matching = [name for name in topology["masters"] if name in control_planes and set(control_planes[name]) <= expected]
     unreachable = [name for name in topology["masters"] if name not in control_planes]
     spares = sorted(name for name in topology["etcd_replaced"].values() if name in topology["etcd"] and name not in voters)

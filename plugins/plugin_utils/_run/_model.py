@@ -36,6 +36,8 @@ class Cluster:
     hooks: Sequence[str] = ()  # names of the hooks that the inventory has
     cloud_masters: Hosts = ()  # all masters, if the cluster has a cloud provider
     cloud_nodes: Hosts = ()  # likewise
+    own_network_masters: Hosts = ()  # all masters, if the cluster has a CNI of the user
+    own_network_nodes: Hosts = ()  # likewise
 
 
 @dataclasses.dataclass(frozen=True)
@@ -59,6 +61,10 @@ class Survey:
     former_pools: Sequence[str] = ()  # masters have them, but the inventory does not
     any_pool_master: Hosts = ()  # one master, at best with a running API server, if there are pools or former ones
     found_addresses: Mapping[str, str] = dataclasses.field(default_factory=dict)  # those that the topology lacks
+    abilities: Sequence[str] = ()  # of all kernels of a new cluster
+    changes_topology: bool = False  # whether there is one of these two
+    without_network: Hosts = ()  # NotReady, because the CNI of the user does not run there
+    has_network: bool = True  # false until the CNI of the user has made a node Ready
 
 
 @dataclasses.dataclass(frozen=True)
@@ -147,6 +153,7 @@ class Removal:
 
     reset: Hosts = ()
     dead: Hosts = ()  # unreachable or compromised
+    virtual_address: Hosts = ()  # the masters that are reset, if the cluster has one
 
 
 @dataclasses.dataclass(frozen=True)

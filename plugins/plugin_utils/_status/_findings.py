@@ -8,10 +8,12 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _maintenance_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network_findings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _upkeep
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
@@ -44,7 +46,9 @@ COMPONENT_CATEGORIES = {
     "etcd": ETCD,
     "etcd-events": ETCD,
     "etcd-snapshot": BACKUPS,
-    "flanneld": NETWORK,
+    **dict.fromkeys((*_component_table.of_pod_network(), _component_table.POLICY_ENGINE), NETWORK),
+    "api-virtual-address": API,
+    "etcd-load-balancer": API,
     "kube-apiserver": API,
     "kube-controller-manager": API,
     "kube-scheduler": API,
@@ -67,7 +71,7 @@ def findings(facts: Facts) -> list[Finding]:
     for check, category in ((_etcd, ETCD), (_events, ETCD), (_api, API), (_nodes, NODES), (_network, NETWORK)):
         reported = {host for one in found if one.state == BROKEN and category in (one.category, *one.also) for host in one.hosts}
         found += check(facts, reported)
-    found += [*_addons(facts), *_upkeep.findings(facts)]
+    found += [*_addons(facts), *_policies(facts), *_virtual_address(facts), *_upkeep.findings(facts)]
     return sorted(found, key=lambda one: (one.state != BROKEN, CATEGORIES.index(one.category)))
 
 
@@ -153,10 +157,12 @@ def _cut_off(facts: Facts) -> Iterator[Finding]:
 
 def _drift(facts: Facts) -> Iterator[Finding]:
     """What something else has taken away from a host. The playbook site restores it."""
-    # kubelet has the same cause as flanneld.
+    # kubelet has the same cause as the pod network.
     lost = [(one, name) for name, host in facts.hosts.items() for one in host.drift if one[0] != "kubelet"]
     for (component, what), names in grouped(lost).items():
-        if component == "flanneld" or NEEDED_BY_PODS.search(what):
+        if component == _component_table.POLICY_ENGINE:
+            yield Finding(BROKEN, NETWORK, f"no NetworkPolicy is enforced on {show_hosts(names)}: {what}", playbook(facts, "site"), names)
+        elif component in _component_table.of_pod_network() or NEEDED_BY_PODS.search(what):
             also = (NODES,) if facts.api.nodes and not facts.api.nodes.keys() >= set(names) else ()
             yield Finding(BROKEN, NETWORK, f"pods on {show_hosts(names)} are cut off: {what}", playbook(facts, "site"), names, also=also)
         else:
@@ -187,6 +193,21 @@ def _network(facts: Facts, reported: Collection[str]) -> Iterator[Finding]:
         yield Finding(WARNING, NETWORK, what + " forbids it", playbook(facts, "smoke_test"), confined)
     for what, names in grouped((what, name) for name, host in facts.hosts.items() for what in host.obstacles).items():
         yield Finding(WARNING, NETWORK, f"{show_hosts(names)}: {what}", playbook(facts, "smoke_test"), names)
+
+
+def _policies(facts: Facts) -> Iterator[Finding]:
+    names = sorted({policy for name in facts.topology["masters"] if name in facts.hosts for policy in facts.hosts[name].policies})
+    if what := _network_findings.unenforced(facts.topology, names):
+        yield Finding(WARNING, NETWORK, what, playbook(facts, "site", "--check", "-e cluster_network_policy=enforce"))
+
+
+def _virtual_address(facts: Facts) -> Iterator[Finding]:
+    address, masters = facts.topology["api"]["virtual_address"], facts.topology["masters"]
+    running = [name for name in masters if address and name in facts.hosts and "api-virtual-address" in facts.hosts[name].units]
+    holders = tuple(name for name in running if address in facts.hosts[name].addresses)
+    if len(holders) > 1 or (not holders and len(running) == len(masters)):
+        what = f"the virtual address {address} is on {show_hosts(holders) if holders else 'no master'}"
+        yield Finding(BROKEN, API, what, ssh(facts, holders or running, "journalctl --unit=api-virtual-address --lines=50"), holders)
 
 
 # --- etcd, API, nodes --------------------------------------------------------------------------------------------------

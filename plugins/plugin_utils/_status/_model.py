@@ -20,7 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _problem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_FOLDER
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _system_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network_findings, _system_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair, _x509
 
@@ -71,6 +71,8 @@ class Host:
         events_trouble: what its member of the etcd for Events reports; empty if it is healthy, or does not answer.
         events_quorum: whether this member has a quorum.
         events_percent: size of its database, in percent of the quota.
+        policies: the NetworkPolicies of the cluster, on masters.
+        addresses: its IPv4 addresses.
     """
 
     login: str
@@ -93,6 +95,8 @@ class Host:
     events_trouble: str = ""
     events_quorum: bool = False
     events_percent: float = 0.0
+    policies: tuple[str, ...] = ()
+    addresses: tuple[str, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -313,6 +317,8 @@ def host(result: Any, *, login: str, wanted: Mapping[str, Any], programs: Collec
         events_trouble=text(events.get("trouble")),
         events_quorum=bool(events.get("quorum")),
         events_percent=_number(events.get("percent")),
+        policies=tuple(_network_findings.policies(observation)),
+        addresses=tuple(observation["system"]["addresses"]),
     )
 
 

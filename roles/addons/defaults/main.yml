@@ -39,6 +39,12 @@ addons_flannel_store: "{{ cluster_topology.flannel_store }}"
 addons_objects: []
 addons_text: ""
 
+# Objects of your own CNI, if cluster_network is none. They are applied before the run waits for the nodes.
+addons_network_objects: []
+
+# The same as YAML text, with any number of documents.
+addons_network_text: ""
+
 # The cloud controller manager, with cluster_cloud_provider: external. Likewise a list of dictionaries, and YAML text.
 addons_cloud_objects: []
 addons_cloud_text: ""

@@ -157,3 +157,14 @@ argument_specs:
         choices:
           - kubernetes
           - etcd
+      addons_network_objects:
+        description:
+          - Objects of your own CNI, if cluster_network is none. They are applied before the run waits for the nodes.
+        type: list
+        elements: dict
+        default: []
+      addons_network_text:
+        description:
+          - The same as YAML text, with any number of documents.
+        type: str
+        default: ""

@@ -5,4 +5,5 @@
     pki_directory: "{{ addons_pki_directory }}"
     pki_passphrase: "{{ addons_pki_passphrase }}"
     templates: ["{{ addons_access_template }}"]
+    objects: "{{ cluster_topology | quorate.kubernetes.standalone_access }}"
     record: access

@@ -14,6 +14,6 @@
     pki_directory: "{{ addons_pki_directory }}"
     pki_passphrase: "{{ addons_pki_passphrase }}"
     templates: "{{ __addons_templates }}"
-    wait: true
+    wait: "{{ not cluster_topology.network.is_own or __addons_expects_network }}"
     wait_timeout: "{{ addons_ready_timeout }}"
     record: addons

@@ -6,6 +6,6 @@
     pki_passphrase: "{{ addons_pki_passphrase }}"
     objects: "{{ addons_cloud_objects | quorate.kubernetes.as_list }}"
     text: "{{ addons_cloud_text }}"
-    wait: true
+    wait: "{{ not cluster_topology.network.is_own or __addons_expects_network }}"
     wait_timeout: "{{ addons_ready_timeout }}"
     record: cloud

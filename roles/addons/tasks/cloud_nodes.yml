@@ -9,4 +9,4 @@
     wait_timeout: "{{ addons_ready_timeout }}"
   # The certificate of this task may change every node, so no worker gets it.
   delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(lookup('quorate.kubernetes.plan', 'survey.masters')) }}"
-  when: addons_cloud_runs | bool
+  when: addons_cloud_runs | bool and __addons_expects_network

@@ -5,7 +5,8 @@
     pki_directory: "{{ addons_pki_directory }}"
     pki_passphrase: "{{ addons_pki_passphrase }}"
     nodes: "{{ __addons_nodes }}"
-    wait_ready: "{{ __addons_nodes | map(attribute='name') }}"
+    # With a CNI of the user, await_network.yml waits.
+    wait_ready: "{{ __addons_nodes | map(attribute='name') if __addons_waits | default(not cluster_topology.network.is_own) else [] }}"
     wait_timeout: "{{ addons_ready_timeout }}"
   # The certificate of this task may change every node, so no worker gets it.
   delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(lookup('quorate.kubernetes.plan', 'survey.masters')) }}"

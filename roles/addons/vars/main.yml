@@ -17,3 +17,8 @@ __addons_all:
   - {template: "{{ addons_coredns_template }}", enabled: "{{ addons_coredns | bool }}"}
   - {template: "{{ addons_metrics_server_template }}", enabled: "{{ addons_metrics_server | bool }}"}
   - {template: "{{ addons_headlamp_template }}", enabled: "{{ addons_headlamp | bool }}"}
+
+# Whether pods can run by the end of this run. They cannot if the user installs a CNI afterwards.
+__addons_expects_network: >-
+  {{ lookup('quorate.kubernetes.plan', 'survey.has_network') or addons_network_text | length > 0
+  or addons_network_objects | quorate.kubernetes.as_list | length > 0 }}

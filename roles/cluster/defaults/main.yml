@@ -19,11 +19,34 @@ cluster_versions: {}
 cluster_pod_network: 10.244.0.0/16
 cluster_service_network: 10.96.0.0/16
 
+# IPv6 network of pods, such as fd00:10:244::/52. It makes a new cluster dual-stack. See docs/howto/dual-stack.md.
+cluster_pod_network_ipv6: ""
+
+# IPv6 network of Services in a dual-stack cluster, such as fd00:10:96::/112.
+cluster_service_network_ipv6: ""
+
+# The pod network. With none, you bring a CNI of your own. It cannot change later. See docs/howto/own-cni.md.
+cluster_network: flannel
+
+# Whether nodes run kube-proxy. Turn it off only if your own CNI replaces it.
+cluster_kube_proxy: true
+
+# Whether kube-network-policies enforces NetworkPolicies. See docs/howto/network-policies.md.
+# With auto it does beside flannel, if all kernels supported it when the cluster was built. It does not in older clusters.
+cluster_network_policy: auto
+
+# While kube-network-policies is down, closed drops the new connections of pods that a policy selects, and open allows them.
+cluster_network_policy_failure: closed
+
 # The number of nodes that the settings are chosen for. With 0 it is the largest that the inventory has had, with the maximum of its pools.
 cluster_size: 0
 
 # Where Events are stored: shared with all other objects, or in a separate etcd on the same hosts. With auto the size decides, except in older clusters.
 cluster_events_store: auto
+
+# With local, an API server prefers the member of etcd on its own host. With none it uses all members in turn.
+# With auto it is local, except in older clusters and without cluster_api_balanced. A flag etcd-servers of your own always wins.
+cluster_etcd_preference: auto
 
 # Folder on the control node for all that runs write: CAs, records, kubeconfig and snapshots. Empty for the folder of the inventory.
 cluster_state_directory: ""
@@ -51,8 +74,14 @@ cluster_api_port: 6443
 cluster_api_local_port: 7443
 
 # HOST:PORT of your own load balancer or DNS name for the API servers. The kubeconfig of the administrator has it.
-# If it is empty, the kubeconfig has the address of a master.
+# If it is empty, the kubeconfig has the virtual address, or that of a master.
 cluster_api_endpoint: ""
+
+# A free IPv4 address on the link of the masters. keepalived keeps it on one whose API server is ready. See docs/howto/virtual-address.md.
+cluster_api_virtual_address: ""
+
+# Its ID in VRRP, from 1 to 255. With 0 it is the last number of the address.
+cluster_api_virtual_router_id: 0
 
 # Whether each node runs a local load balancer for the API. If not, the nodes use cluster_api_endpoint.
 cluster_api_balanced: true

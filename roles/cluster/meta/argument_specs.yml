@@ -198,3 +198,54 @@ argument_specs:
         elements: str
         default:
           - node_exporter_*
+      cluster_pod_network_ipv6:
+        description:
+          - IPv6 network of pods, such as fd00:10:244::/52. It makes a new cluster dual-stack. See docs/howto/dual-stack.md.
+        type: str
+        default: ""
+      cluster_service_network_ipv6:
+        description:
+          - IPv6 network of Services in a dual-stack cluster, such as fd00:10:96::/112.
+        type: str
+        default: ""
+      cluster_network:
+        description:
+          - The pod network. With none, you bring a CNI of your own. It cannot change later. See docs/howto/own-cni.md.
+        type: str
+        choices: [flannel, none]
+        default: flannel
+      cluster_kube_proxy:
+        description:
+          - Whether nodes run kube-proxy. Turn it off only if your own CNI replaces it.
+        type: bool
+        default: true
+      cluster_network_policy:
+        description:
+          - Whether kube-network-policies enforces NetworkPolicies. See docs/howto/network-policies.md.
+          - With auto it does beside flannel, if all kernels supported it when the cluster was built. It does not in older clusters.
+        type: str
+        choices: [auto, enforce, external, none]
+        default: auto
+      cluster_network_policy_failure:
+        description:
+          - While kube-network-policies is down, closed drops the new connections of pods that a policy selects, and open allows them.
+        type: str
+        choices: [closed, open]
+        default: closed
+      cluster_etcd_preference:
+        description:
+          - With local, an API server prefers the member of etcd on its own host. With none it uses all members in turn.
+          - With auto it is local, except in older clusters and without cluster_api_balanced. A flag etcd-servers of your own always wins.
+        type: str
+        choices: [auto, local, none]
+        default: auto
+      cluster_api_virtual_address:
+        description:
+          - A free IPv4 address on the link of the masters. keepalived keeps it on one whose API server is ready. See docs/howto/virtual-address.md.
+        type: str
+        default: ""
+      cluster_api_virtual_router_id:
+        description:
+          - Its ID in VRRP, from 1 to 255. With 0 it is the last number of the address.
+        type: int
+        default: 0

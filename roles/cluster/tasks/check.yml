@@ -7,6 +7,7 @@
     expelled: "{{ __cluster_expelled | default([]) }}"
     # The stage observe finds the addresses that the inventory lacks. Playbooks without it need them now.
     addresses: "{{ __cluster_addresses | default({}) }}"
+    abilities: "{{ __cluster_abilities | default([]) }}"
     needs_addresses: "{{ __cluster_needs is defined and __cluster_observes is not defined }}"
     provisional: "{{ __cluster_updates_records | default(false) }}"
     # The playbook heal sets these. It takes the lock later, and then computes the topology again.

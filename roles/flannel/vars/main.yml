@@ -4,7 +4,8 @@ __flannel_self: "{{ cluster_topology.hosts[inventory_hostname] }}"
 # It is the same for all nodes.
 flannel_configuration: >-
   {{ {'Network': cluster_topology.networks.pods, 'Backend': flannel_backend | quorate.kubernetes.as_mapping}
-  | quorate.kubernetes.merge_settings(flannel_network) }}
+  | quorate.kubernetes.merge_settings(__flannel_ipv6 if cluster_topology.network.pods[1:] else {}, flannel_network) }}
+__flannel_ipv6: {EnableIPv6: true, IPv6Network: "{{ cluster_topology.network.pods | last }}"}
 
 # Users of etcd and their roles. Each node has its own user, so that the user of a compromised host can be deleted.
 __flannel_etcd_users: "{{ {'root': ['root'], 'kube-apiserver': ['root']} | combine(__flannel_node_users) }}"
@@ -29,6 +30,8 @@ __flannel_flags:
   healthz-port: 8471
   iface: "{{ __flannel_self.address }}"
   ip-masq: true
+  # Without it flannel may take a link-local address.
+  public-ipv6: "{{ __flannel_self.address_ipv6 }}"
   subnet-file: /run/flannel/subnet.env
 
 __flannel_store_flags:

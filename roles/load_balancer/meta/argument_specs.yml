@@ -29,3 +29,13 @@ argument_specs:
           - Milliseconds between two health checks of an API server.
           - By default V(1000), and more in large clusters, because every node checks. See docs/howto/large-clusters.md.
         type: int
+      load_balancer_keepalived_config_template:
+        description:
+          - Template of the configuration of keepalived, with cluster_api_virtual_address.
+        type: str
+        default: keepalived.conf.j2
+      load_balancer_keepalived_unit_template:
+        description:
+          - Template of the unit that runs keepalived.
+        type: str
+        default: api-virtual-address.service.j2

@@ -44,6 +44,12 @@ masters_controller_manager_unit_template: kube-controller-manager.service.j2
 masters_scheduler_unit_template: kube-scheduler.service.j2
 masters_pool_approver_unit_template: pool-approver.service.j2
 
+# Template of the configuration of the load balancer between the API server and etcd. See cluster_etcd_preference.
+masters_etcd_balancer_config_template: etcd-load-balancer.cfg.j2
+
+# Template of the unit of this load balancer.
+masters_etcd_balancer_unit_template: etcd-load-balancer.service.j2
+
 # How long an API server still serves requests while it shuts down. Every load balancer has to notice it in this time, so it is longer than
 # load_balancer_check_interval.
 masters_shutdown_delay: "{{ cluster_topology.by_size.masters_shutdown_delay }}"

@@ -139,3 +139,13 @@ argument_specs:
           - By default that of the role pki.
         type: str
         no_log: true
+      masters_etcd_balancer_config_template:
+        description:
+          - Template of the configuration of the load balancer between the API server and etcd. See cluster_etcd_preference.
+        type: str
+        default: etcd-load-balancer.cfg.j2
+      masters_etcd_balancer_unit_template:
+        description:
+          - Template of the unit of this load balancer.
+        type: str
+        default: etcd-load-balancer.service.j2

@@ -21,13 +21,15 @@
 
 - name: Wait until all other API servers are ready
   ansible.builtin.import_tasks: wait_for_others.yml
-  when: masters_plan.actions.get('kube-apiserver') == 'restart' and not __masters_own.servers.own | default('')
+  when:
+    - "'restart' in [masters_plan.actions.get('kube-apiserver'), masters_plan.actions.get('etcd-load-balancer')]"
+    - not __masters_own.servers.own | default('')
 
 # The control node renders the definition in vars/main/components.yml again. On the host, plugins/module_utils/_components/_apply.py writes the unit
 # and its files, and restarts the component.
 - name: Restart the API server
   quorate.kubernetes.components:
-    components: "{{ __masters_components | selectattr('name', 'equalto', 'kube-apiserver') }}"
+    components: "{{ __masters_components | selectattr('name', 'in', __masters_serving) }}"
 
 - name: Run the hook after_host
   ansible.builtin.include_role:

@@ -44,7 +44,11 @@ node_metrics: false
 # Whether this host sends its logs to an endpoint of yours. See the role log_shipper.
 node_logs: false
 
+# Whether this node runs without kube-network-policies, because its kernel cannot. No NetworkPolicy is then enforced on it.
+node_ignores_network_policy: false
+
 # Unit templates that replace those of standalone components, by unit, such as {node-exporter: /path/of/mine.service.j2}.
+# UNIT.FILE replaces the template of another file of the component.
 node_unit_templates: {}
 
 # How far a host's clock may differ from the control node's, in seconds.
@@ -58,6 +62,9 @@ node_free_space: 4294967296
 
 # Address at which the other hosts reach this one. By default ansible_host, if an interface has that address. Otherwise the first run finds it.
 node_address: "{{ ansible_host | default('') }}"
+
+# IPv6 address at which the other nodes reach this one. Each node of a dual-stack cluster needs it.
+node_address_ipv6: ""
 
 # Values of the labels topology.kubernetes.io/zone and topology.kubernetes.io/region.
 node_zone: ""

@@ -94,6 +94,7 @@ argument_specs:
         description:
           - Unit templates that replace those of the collection, by name of the unit. Each is a path of yours.
           - For units that have no variable of their own, such as C(node-exporter).
+          - C(UNIT.FILE) replaces the template of another file of the component.
         type: dict
         default: {}
       node_clock_skew:
@@ -137,3 +138,13 @@ argument_specs:
         type: list
         elements: str
         default: []
+      node_address_ipv6:
+        description:
+          - IPv6 address at which the other nodes reach this one. Each node of a dual-stack cluster needs it.
+        type: str
+        default: ""
+      node_ignores_network_policy:
+        description:
+          - Whether this node runs without kube-network-policies, because its kernel cannot. No NetworkPolicy is then enforced on it.
+        type: bool
+        default: false

@@ -7,11 +7,11 @@ workers_kube_proxy_flags: {}
 workers_kubelet_config: {}
 workers_kube_proxy_config: {}
 
-# Mode of kube-proxy: iptables or nftables.
-workers_kube_proxy_mode: iptables
+# Mode of kube-proxy: iptables or nftables. auto is nftables if all kernels supported it when the cluster was built. Older clusters have iptables.
+workers_kube_proxy_mode: auto
 
 # A run waits until the pod network has written this file. Empty for no wait.
-workers_network_ready_path: /run/flannel/subnet.env
+workers_network_ready_path: "{{ cluster_topology.network.ready_path }}"
 
 # Templates of the units.
 workers_kubelet_unit_template: kubelet.service.j2

@@ -38,16 +38,18 @@ argument_specs:
       workers_kube_proxy_mode:
         description:
           - Mode of kube-proxy.
+          - V(auto) is V(nftables) if all kernels supported it when the cluster was built. Older clusters have V(iptables).
         type: str
         choices:
+          - auto
           - iptables
           - nftables
-        default: iptables
+        default: auto
       workers_network_ready_path:
         description:
           - File that the pod network writes. A run waits for it after the start of kubelet. Empty for no wait.
+          - By default C(/run/flannel/subnet.env), and empty with a CNI of your own.
         type: path
-        default: /run/flannel/subnet.env
       workers_kubelet_unit_template:
         description:
           - Template of the unit of kubelet. It is a file name in C(templates) of the role, or a path of your own.

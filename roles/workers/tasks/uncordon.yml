@@ -7,7 +7,8 @@
     pki_passphrase: "{{ workers_pki_passphrase }}"
     name: "{{ __workers_self.name }}"
     state: uncordoned
-    wait_ready: ["{{ __workers_self.name }}"]
+    # A node that had no CNI before would not become ready. The stage finish may bring it.
+    wait_ready: "{{ [] if inventory_hostname in lookup('quorate.kubernetes.plan', 'survey.without_network') else [__workers_self.name] }}"
     wait_version: "{{ '' if __workers_reboots | default(false) else cluster_topology.versions.kubernetes }}"
     # Ignore the status from before the restart of kubelet.
     wait_since: "{{ __workers_restarted }}"

@@ -89,6 +89,9 @@ class Host:
             "space": dict.fromkeys(("/opt", "/var/lib", "/etc"), FREE),
             "unmanaged_services": [],
         }
+        if asked := given.get("network"):
+            abilities = {name: state.get("lacks", {}).get(name, "") for name in asked.get("abilities", ())}
+            observation["network"] = {"abilities": abilities, "policies": state.get("policies", [])}
         if given.get("etcd_events_directory"):
             runs = "etcd-events" in state["components"]
             observation["etcd_events"] = {

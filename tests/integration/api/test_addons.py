@@ -12,6 +12,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from tests.observations import NETWORK
 
 from . import harness
 
@@ -20,6 +21,7 @@ TOPOLOGY: dict[str, Any] = {
     "domain": "cluster.local",
     "flannel_store": "kubernetes",
     "has_cloud_provider": False,
+    "network": NETWORK,
     "by_size": {"addons_coredns_replicas": 2},
     "pools": {},
     "versions": {"coredns": "1.15.0"},

@@ -13,6 +13,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
+from tests.observations import NETWORK
 from tests.templating import templar_with
 
 ROLES = Path(__file__).resolve().parents[3] / "roles"
@@ -31,6 +32,7 @@ def templar(*, masters: int = 3, **settings: Any) -> Templar:
         **load("addons/vars/main.yml"),
         "cluster_topology": {
             "has_cloud_provider": False,
+            "network": NETWORK,
             "by_size": {"addons_coredns_replicas": 2},
             "pools": {},
             "masters": [f"m{number}" for number in range(masters)],

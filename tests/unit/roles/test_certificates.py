@@ -12,7 +12,6 @@ from unittest import mock
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible.template import Templar
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 
@@ -21,6 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _mo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _x509
+from tests.templating import templar_with
 from tests.unit.plugins.plugin_utils._inventory.test_topology import DEFAULTS, HOST_DEFAULTS
 
 ROLE = Path(__file__).resolve().parents[3] / "roles/pki"
@@ -38,7 +38,7 @@ VARIABLES = {**load("defaults/main.yml"), **load("vars/main/certificates.yml")}
 
 def certificates_of(host: str, topology: Mapping[str, Any]) -> list[dict[str, Any]]:
     """The definitions that the task of the role passes to the module for a host."""
-    templar = Templar(loader=DataLoader(), variables={**VARIABLES, "cluster_topology": topology, "inventory_hostname": host})
+    templar = templar_with({**VARIABLES, "cluster_topology": topology, "inventory_hostname": host})
     return list(templar.template(TASK["quorate.kubernetes.certificates"]["certificates"]))
 
 

@@ -22,6 +22,7 @@ PAUSE = {"archives": "registry.k8s.io/pause:3.10", "registry": "registry.k8s.io/
 TOPOLOGY = {
     "binaries": {name: f"/opt/quorate/{name}/1" for name in PACKAGES},
     "versions": dict.fromkeys(PACKAGES, "1"),
+    "network": {"cni_directories": ["/opt/quorate/cni_plugins/1", "/opt/quorate/flannel_cni/1", "/opt/cni/bin"]},
     "images": {"pause": PAUSE},
     "hosts": {"w1": {"kinds": ["node"]}},
 }

@@ -27,7 +27,7 @@ def test_check_mode_lists_missing_packages(tmp_path: Path) -> None:
         "unmanaged_services": ["firewalld"],
         "contents": {"/etc/firewalld/zones/trusted.xml": '<source address="10.244.0.0/16"/>'},
     }
-    topology = {"hosts": {"localhost": {"kinds": ["node"]}}, "api": {"balanced": False}, "networks": {"pods": "10.244.0.0/16"}}
+    topology = {"hosts": {"localhost": {"kinds": ["node"]}}, "api": {"balanced": False}, "network": observations.NETWORK}
     settings = {"node_packages": {"one": "absent-one", "two": "absent-two"}, "node_firewall_networks": ["192.0.2.0/24"]}
     variables = json.dumps({"ansible_facts": {"host_observation": observation}, "cluster_topology": topology, **settings})
     command = [sys.executable, "-m", "ansible", "playbook", "-i", "localhost,", "--check", "-e", variables, str(tmp_path / "play.yml")]

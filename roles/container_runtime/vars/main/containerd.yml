@@ -12,11 +12,7 @@ __container_runtime_containerd_config:
         sandbox: "{{ cluster_topology.images.pause[__container_runtime_image_source] }}"
     io.containerd.cri.v1.runtime:
       cni:
-        bin_dirs:
-          - "{{ cluster_topology.binaries.cni_plugins }}"
-          - "{{ cluster_topology.binaries.flannel_cni }}"
-          # Add-ons install their plugins here. It comes last, so that old plugins there do not replace those of the collection.
-          - /opt/cni/bin
+        bin_dirs: "{{ cluster_topology.network.cni_directories }}"
         conf_dir: /etc/cni/net.d
       containerd:
         runtimes:

@@ -23,10 +23,7 @@ __container_runtime_crio_config:
       auto_reload_registries: true
     network:
       network_dir: /etc/cni/net.d
-      plugin_dirs:
-        - "{{ cluster_topology.binaries.cni_plugins }}"
-        - "{{ cluster_topology.binaries.flannel_cni }}"
-        - /opt/cni/bin
+      plugin_dirs: "{{ cluster_topology.network.cni_directories }}"
 
 __container_runtime_crio:
   - name: crio

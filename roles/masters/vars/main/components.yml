@@ -25,7 +25,13 @@ __masters_controller_manager_kubeconfig: >-
 __masters_scheduler_kubeconfig: >-
   {{ __masters_local | quorate.kubernetes.kubeconfig(user='system:kube-scheduler', directory='/etc/kubernetes/kube-scheduler') }}
 
-__masters_components: "{{ __masters_kubernetes_components + __masters_pool_components }}"
+# The load balancer starts before the API server uses it, and is removed after the API server has stopped using it.
+__masters_components: >-
+  {{ (__masters_etcd_balancer + __masters_kubernetes_components if 'etcd_balancer' in __masters_self.kinds
+  else __masters_kubernetes_components + __masters_former_etcd_balancer) + __masters_pool_components }}
+
+# The API of this master is down without either.
+__masters_serving: [etcd-load-balancer, kube-apiserver]
 
 __masters_kubernetes_components:
   - name: kube-apiserver
@@ -38,7 +44,9 @@ __masters_kubernetes_components:
       - path: "{{ masters_audit_directory }}"
         mode: "0700"
         owner: kube-apiserver
-    files: "{{ __masters_api_server_files + (__masters_pool_api_server_files if cluster_topology.pools else []) }}"
+    files: >-
+      {{ __masters_api_server_files + (__masters_pool_api_server_files if cluster_topology.pools else [])
+      + (__masters_member_files if 'etcd_balancer' in __masters_self.kinds else []) }}
     watch:
       - /etc/kubernetes/pki/etcd-ca.crt
       # It reloads this one. But its client certificate for kubelets is read again only after five minutes.
@@ -135,7 +143,7 @@ __masters_controller_manager_files:
     mode: "0600"
     owner: kube-controller-manager
 
-__masters_controllers: "{{ __masters_components | rejectattr('name', 'equalto', 'kube-apiserver') }}"
+__masters_controllers: "{{ __masters_components | rejectattr('name', 'in', __masters_serving) }}"
 
 # Controllers of this master that lead, so the order of the run restarts them last.
 __masters_leading: "{{ lookup('quorate.kubernetes.plan', 'order.leading').get(inventory_hostname, []) }}"

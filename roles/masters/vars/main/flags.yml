@@ -32,8 +32,8 @@ __masters_api_server_flags:
   etcd-cafile: /etc/kubernetes/pki/etcd-ca.crt
   etcd-certfile: /etc/kubernetes/kube-apiserver/etcd-client.crt
   etcd-keyfile: /etc/kubernetes/kube-apiserver/etcd-client.key
-  etcd-servers: "{{ cluster_topology.etcd_urls.values() | list }}"
-  etcd-servers-overrides: "{{ '/events#' ~ cluster_topology.etcd_events_urls.values() | join(';') if cluster_topology.etcd_events_urls else None }}"
+  etcd-servers: "{{ ['https://127.0.0.1:7379'] if 'etcd_balancer' in __masters_self.kinds else cluster_topology.etcd_urls.values() | list }}"
+  etcd-servers-overrides: "{{ '/events#' ~ __masters_events_servers if cluster_topology.etcd_events_urls else None }}"
   kubelet-certificate-authority: /etc/kubernetes/pki/ca.crt
   kubelet-client-certificate: /etc/kubernetes/kube-apiserver/kubelet-client.crt
   kubelet-client-key: /etc/kubernetes/kube-apiserver/kubelet-client.key
@@ -51,7 +51,7 @@ __masters_api_server_flags:
   service-account-key-file: /etc/kubernetes/kube-apiserver/service-account.pub
   service-account-lookup: true
   service-account-signing-key-file: /etc/kubernetes/kube-apiserver/service-account.key
-  service-cluster-ip-range: "{{ cluster_topology.networks.services }}"
+  service-cluster-ip-range: "{{ cluster_topology.network.services | join(',') }}"
   # Without these, open watches delay the shutdown by a minute.
   shutdown-delay-duration: "{{ masters_shutdown_delay }}"
   shutdown-send-retry-after: true
@@ -70,7 +70,7 @@ __masters_controller_manager_flags:
   bind-address: 127.0.0.1
   client-ca-file: /etc/kubernetes/pki/ca.crt
   cloud-provider: "{{ 'external' if cluster_topology.has_cloud_provider else '' }}"
-  cluster-cidr: "{{ cluster_topology.networks.pods }}"
+  cluster-cidr: "{{ cluster_topology.network.pods | join(',') }}"
   cluster-name: "{{ cluster_topology.name }}"
   controllers: "{{ masters_controllers | quorate.kubernetes.as_list }}"
   kubeconfig: /etc/kubernetes/kube-controller-manager/kubeconfig
@@ -81,7 +81,7 @@ __masters_controller_manager_flags:
   # Pods get this file. Programs that use OpenSSL need the whole chain.
   root-ca-file: /etc/kubernetes/pki/ca-chain.crt
   service-account-private-key-file: /etc/kubernetes/kube-controller-manager/service-account.key
-  service-cluster-ip-range: "{{ cluster_topology.networks.services }}"
+  service-cluster-ip-range: "{{ cluster_topology.network.services | join(',') }}"
   tls-cert-file: /etc/kubernetes/kube-controller-manager/serving.crt
   tls-private-key-file: /etc/kubernetes/kube-controller-manager/serving.key
   use-service-account-credentials: true

@@ -37,7 +37,7 @@ __pki_certificates:
       authority: kubernetes
       common_name: kube-apiserver
       dns: "{{ [__pki_self.name] + cluster_topology.api.names }}"
-      addresses: "{{ [__pki_self.address] + cluster_topology.api.addresses }}"
+      addresses: "{{ __pki_addresses + cluster_topology.api.addresses }}"
       usages: [server]
       owner: kube-apiserver
     - name: kube-apiserver to etcd
@@ -100,8 +100,11 @@ __pki_certificates:
       common_name: "system:node:{{ __pki_self.name }}"
       organizations: [system:nodes]
       dns: ["{{ __pki_self.name }}"]
-      addresses: ["{{ __pki_self.address }}"]
+      addresses: "{{ __pki_addresses }}"
       usages: [server]
+
+  # Nodes, unless cluster_kube_proxy is false.
+  kube_proxy:
     - name: kube-proxy
       path: /etc/kubernetes/kube-proxy/pki/client.crt
       authority: kubernetes
@@ -163,12 +166,17 @@ __pki_former_paths:
   - /etc/kubernetes/flanneld/etcd-client.crt
 
 # A host retires each of these that none of its kinds needs. Certificates that users install with the module are not affected.
-__pki_paths: "{{ (__pki_certificates.values() | list + __pki_trust.values() | list) | flatten | map(attribute='path') | list + __pki_former_paths }}"
+__pki_paths: "{{ (__pki_table.values() | list + __pki_trust.values() | list) | flatten | map(attribute='path') | list + __pki_former_paths }}"
 
 __pki_self: "{{ cluster_topology.hosts[inventory_hostname] }}"
+__pki_addresses: "{{ [__pki_self.address, __pki_self.address_ipv6] | select | list }}"
 
-__pki_kinds: "{{ __pki_self.kinds + (['flannel_' ~ cluster_topology.flannel_store] if 'node' in __pki_self.kinds else []) }}"
-__pki_own_certificates: "{{ __pki_kinds | select('in', __pki_certificates) | map('extract', __pki_certificates) | flatten(levels=1) }}"
+# Those of standalone components follow from the table of components.
+__pki_table: "{{ __pki_certificates | quorate.kubernetes.standalone_certificates(node=__pki_self.name) }}"
+
+__pki_kinds: "{{ __pki_self.kinds + (__pki_node_kinds if 'node' in __pki_self.kinds else []) }}"
+__pki_node_kinds: "{{ ([] if 'own_proxy' in __pki_self.kinds else ['kube_proxy']) + ['flannel_' ~ cluster_topology.flannel_store] }}"
+__pki_own_certificates: "{{ __pki_kinds | select('in', __pki_table) | map('extract', __pki_table) | flatten(levels=1) }}"
 __pki_renew: "{{ [pki_renew] | flatten | map('split', ',') | flatten | map('trim') | select }}"
 __pki_defaults:
   days: "{{ pki_certificate_days }}"

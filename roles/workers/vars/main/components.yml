@@ -13,9 +13,11 @@ __workers_parts:
   - "{{ node_components }}"
   - "{{ container_runtime_components }}"
   - "{{ load_balancer_components if cluster_topology.api.balanced else [] }}"
-  - "{{ flannel_components }}"
-  - "{{ __workers_own_components }}"
+  - "{{ load_balancer_virtual_components if 'master' in __workers_self.kinds else [] }}"
+  # Before kubelet, whose start may wait for the policy engine.
   - "{{ node_standalone_components }}"
+  - "{{ [] if cluster_topology.network.is_own else flannel_components }}"
+  - "{{ __workers_own_components[:1] if 'own_proxy' in __workers_self.kinds else __workers_own_components }}"
   - "{{ monitoring_components }}"
   - "{{ log_shipper_components }}"
   - "{{ __workers_former_components }}"
@@ -56,6 +58,8 @@ __workers_own_components:
       url: http://127.0.0.1:10248/healthz
       # healthz of kubelet does not show whether the node is ready.
       object: "{{ cluster_topology.api.local }}/api/v1/nodes/{{ __workers_self.name }}"
+      # A CNI of the user runs in pods, which come later.
+      needs_network: "{{ not cluster_topology.network.is_own }}"
       ca: /etc/kubernetes/pki/ca.crt
       certificate: /etc/kubernetes/kubelet/client.crt
       key: /etc/kubernetes/kubelet/client.key

@@ -16,7 +16,7 @@ __workers_kubelet_flags:
   config: /etc/kubernetes/kubelet/config.yaml
   hostname-override: "{{ __workers_self.name }}"
   kubeconfig: /etc/kubernetes/kubelet/kubeconfig
-  node-ip: "{{ __workers_self.address }}"
+  node-ip: "{{ [__workers_self.address, __workers_self.address_ipv6] | select | join(',') }}"
   node-labels: "{{ __workers_node_labels }}"
   register-with-taints: "{{ __workers_self.taints }}"
 
@@ -60,9 +60,9 @@ __workers_kube_proxy_config:
   kind: KubeProxyConfiguration
   clientConnection:
     kubeconfig: /etc/kubernetes/kube-proxy/kubeconfig
-  clusterCIDR: "{{ cluster_topology.networks.pods }}"
+  clusterCIDR: "{{ cluster_topology.network.pods | join(',') }}"
   # Only on localhost, because it is plain HTTP. If an external load balancer checks it, change it in workers_kube_proxy_config.
   healthzBindAddress: 127.0.0.1:10256
   hostnameOverride: "{{ __workers_self.name }}"
   metricsBindAddress: 127.0.0.1:10249
-  mode: "{{ workers_kube_proxy_mode }}"
+  mode: "{{ cluster_topology.network.proxy_mode if workers_kube_proxy_mode == 'auto' else workers_kube_proxy_mode }}"

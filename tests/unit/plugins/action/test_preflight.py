@@ -9,17 +9,20 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import preflight
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._pod_network import NODE_SETTINGS
 from tests import observations
 
 REQUIREMENTS = {"clock_skew": 5, "free_space": 0, "features": [], "cgroup_v1": False, "firewall_configured": False}
 HOST = {"address": "192.0.2.1", "requirements": REQUIREMENTS, "expects": observations.EXPECTS}
 TOPOLOGY: dict[str, Any] = {
     "run": "7",
+    "is_new": False,
+    "network": observations.NETWORK,
     "hosts": {
         "m1": {**HOST, "name": "m1", "kinds": ["master", "node"]},
         "w1": {**HOST, "name": "w1", "kinds": ["node", "worker"]},
     },
-    "api": {"port": 6443, "balanced": False},
+    "api": {"port": 6443, "balanced": False, "virtual_address": ""},
     "fixed_settings": {"cluster_domain": "cluster.local"},
     "masters": ["m1"],
     "versions": {"kubernetes": "1.37.1", "etcd": "3.7.3"},
@@ -80,7 +83,7 @@ OBSERVED: dict[str, Any] = {
     "kernel": {"cgroup": 2, "modules": True, "features": {}, "memory": 4 << 30, "memory_cgroup": True},
     "contents": {
         preflight.SETTINGS: '{"cluster_domain": "cluster.local"}',
-        preflight.FLANNEL_NETWORK: '{"Network": "10.244.0.0/16", "Backend": {"Type": "vxlan"}}',
+        NODE_SETTINGS: '{"Network": "10.244.0.0/16", "Backend": {"Type": "vxlan"}}',
     },
 }
 
@@ -148,8 +151,8 @@ def test_errors_of_hosts(topology: dict[str, Any], network: dict[str, Any], w1: 
     "contents",
     [
         pytest.param({}, id="new host"),
-        pytest.param({preflight.SETTINGS: "{", preflight.FLANNEL_NETWORK: "{"}, id="damaged files"),
-        pytest.param({preflight.SETTINGS: "5", preflight.FLANNEL_NETWORK: "5"}, id="files with other content"),
+        pytest.param({preflight.SETTINGS: "{", NODE_SETTINGS: "{"}, id="damaged files"),
+        pytest.param({preflight.SETTINGS: "5", NODE_SETTINGS: "5"}, id="files with other content"),
     ],
 )
 def test_missing_or_damaged_settings_are_not_compared(contents: dict[str, str]) -> None:

@@ -9,6 +9,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.action import run_check, run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_plan
 from tests import observations
+from tests.observations import NETWORK
 
 TOPOLOGY = {
     "run": "7",
@@ -21,7 +22,9 @@ TOPOLOGY = {
     "hooks": {},
     "pipeline": {},
     "has_cloud_provider": False,
+    "network": NETWORK,
     "pools": {},
+    "api": {"virtual_address": ""},
     "components": [],
     "versions": {},
 }

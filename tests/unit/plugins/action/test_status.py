@@ -12,10 +12,12 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import status
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _rotation
+from tests.observations import NETWORK
 
 TOPOLOGY: dict[str, Any] = {
     "name": "production",
-    "api": {"balanced": True},
+    "api": {"balanced": True, "virtual_address": ""},
+    "network": NETWORK,
     "versions": {},
     "binaries": {},
     "hosts": {"m1": {"name": "m1", "kinds": ["etcd", "master", "node"], "zone": "", "requirements": {"clock_skew": 5}}},

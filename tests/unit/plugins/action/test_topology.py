@@ -528,6 +528,7 @@ def test_every_empty_variable_has_its_default_in_the_roles(playbook: Playbook) -
     set_by_playbooks = ("artifacts_state", "pki_renew_before_days", "upgrade_minor")
     names = [name for name in known.specs if known.means_default(name, None) and name not in set_by_playbooks]
     from_topology = ("node_address", "node_name", "node_labels", "node_taints", "node_zone", "node_region", "node_metrics", "node_logs")
+    from_topology += ("node_address_ipv6", "node_ignores_network_policy")
     read = {name: name for name in names if not name.startswith("cluster_") and name not in from_topology}
     play = showing(read, roles=[role for role in known.roles if role != "cluster"])
     one = {"masters": hosts("m1"), "workers": hosts("m1")}

@@ -20,7 +20,7 @@ def topology(*kinds: str, balanced: bool = False) -> dict[str, Any]:
     return {
         "hosts": {"h": {"kinds": list(kinds), "address": "192.0.2.11"}},
         "api": {"balanced": balanced, "port": 8443},
-        "networks": {"pods": PODS},
+        "network": {"pods": [PODS]},
         "binaries": {"kubernetes": "/srv/programs/kubernetes/1.37.1"},
         "versions": {"pause": "1", "coredns": "2", "metrics_server": "3"},
     }

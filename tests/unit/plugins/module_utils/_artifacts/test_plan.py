@@ -82,10 +82,12 @@ def test_without_kinds_all_artifacts_are_selected() -> None:
 def test_catalogue_addresses(architecture: str, machine: str) -> None:
     for artifact in _plan.expand(CATALOGUE, target(kinds=None, architecture=architecture)):
         assert artifact.url.startswith("https://")
-        assert architecture in artifact.url or machine in artifact.url
+        # An image has all architectures.
+        is_image = "/manifests/" in artifact.url
+        assert architecture in artifact.url or machine in artifact.url or is_image
         assert artifact.version in artifact.url
         assert "{" not in artifact.url + artifact.member + artifact.checksum
-        assert bool(artifact.member) == artifact.url.endswith(("gz", "tgz"))
+        assert bool(artifact.member) == (artifact.url.endswith(("gz", "tgz")) or is_image)
 
 
 @pytest.mark.parametrize(("given", "architecture"), [("x86_64", "amd64"), ("aarch64", "arm64"), ("arm64", "arm64")])

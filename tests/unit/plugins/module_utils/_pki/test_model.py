@@ -9,6 +9,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as c
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _standalone
 
 ENTRY: dict[str, Any] = {
     "path": "/etc/etcd/pki/server.crt",
@@ -26,7 +27,8 @@ TABLE = Path(__file__).resolve().parents[5] / "roles/pki/vars/main/certificates.
 
 def test_components_are_those_of_the_certificates_of_the_role() -> None:
     table = yaml.safe_load(TABLE.read_text(encoding="utf-8"))["__pki_certificates"]
-    assert sorted({entry["name"].partition(" ")[0] for entries in table.values() for entry in entries}) == list(c.COMPONENTS)
+    table = _standalone.with_certificates(table, node="w1")
+    assert sorted({entry["name"].partition(" ")[0] for entries in table.values() for entry in entries}) == sorted(c.COMPONENTS)
 
 
 def test_definition_gets_defaults_and_is_sorted() -> None:

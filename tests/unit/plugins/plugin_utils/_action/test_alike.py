@@ -15,6 +15,7 @@ def test_each_part_of_the_observation_that_a_definition_reads_is_a_trait(tmp_pat
     """With the filter default, a missing part would be no error, and a worker that needs a change would count as unchanged."""
     observed = Host.create(tmp_path, "w1", "192.0.2.1").host_facts({"commands": ["haproxy"]})["ansible_facts"]["host_observation"]
     files = [path for role in OF_WORKERS for part in ("defaults", "vars", "templates") for path in (ROLES / role / part).rglob("*.*")]
+    files.remove(ROLES / "load_balancer/vars/main/virtual_address.yml")  # of masters
     read = {path for file in files for path in re.findall(r"host_observation\.([\w.]+)", file.read_text())}
     assert "system.resolver.path" in read
     for path in read:

@@ -101,3 +101,16 @@ def test_record_without_events_by_size_opens(store, tmp_path):
 )
 def test_etcd_for_events_that_cannot_work_is_refused(settings, named):
     assert {named in problem.what for problem in _topology.problems(inventory(**settings))} == {True}
+
+
+@pytest.mark.parametrize(
+    ("is_new", "abilities"), [(True, []), (True, ["nftables"]), (True, ["nftables", "policies"]), (False, ["nftables", "policies"])]
+)
+def test_only_a_new_cluster_gets_what_its_kernels_can_do(store, is_new, abilities):
+    if not is_new:
+        make_keys(store)
+    found, _problems = _scale_record.with_scale(inventory(), store, abilities=abilities)
+    _scale_record.record(store, _topology.topology(found).as_fact(), apply=True)
+    make_keys(store)
+    later = topology(store)["scale"]
+    assert [name for name in ("local_etcd", "nftables", "policies") if later[name]] == (["local_etcd", *abilities] if is_new else [])

@@ -129,7 +129,9 @@ def test_mismatch_names_both_digests_and_the_solution() -> None:
 def test_official_digests_are_valid_sorted_and_unique() -> None:
     assert [name for name, digest in OFFICIAL.items() if not re.fullmatch("[0-9a-f]{64}([0-9a-f]{64})?", digest)] == []
     assert list(OFFICIAL) == sorted(OFFICIAL)
-    assert len(set(OFFICIAL.values())) == len(OFFICIAL), "two files with one digest"
+    # The tag of an image is one file for all architectures.
+    files = {re.sub(r"/\w+/(v[\d.]+)$", r"/\1", name) for name in OFFICIAL}
+    assert len(set(OFFICIAL.values())) == len(files), "two files with one digest"
 
 
 # Upstream publishes no checksum file for flannel, and no other source has its digests. make digests has not added node_exporter and CRI-O yet.

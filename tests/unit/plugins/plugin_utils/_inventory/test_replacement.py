@@ -133,6 +133,14 @@ def inventory(groups: dict[str, str]) -> Inventory:
 
 
 DEFAULTS = {
+    "cluster_network": "flannel",
+    "cluster_kube_proxy": True,
+    "cluster_network_policy": "auto",
+    "cluster_network_policy_failure": "closed",
+    "cluster_pod_network_ipv6": "",
+    "cluster_service_network_ipv6": "",
+    "cluster_api_virtual_address": "",
+    "cluster_api_virtual_router_id": 0,
     "cluster_name": "kubernetes",
     "cluster_domain": "cluster.local",
     "cluster_version": "1.37.1",

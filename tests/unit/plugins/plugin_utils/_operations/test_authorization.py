@@ -7,6 +7,7 @@ from pathlib import Path
 
 import yaml
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _standalone
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _authorization
 
 ROOT = Path(__file__).resolve().parents[5]
@@ -21,13 +22,16 @@ def test_webhook_denies_expelled_hosts_before_other_authorizers() -> None:
     assert [one["type"] for one in others] == ["Node", "RBAC"]
     [condition] = first["webhook"]["matchConditions"]
     refused = json.loads(condition["expression"].removeprefix("request.user in ").partition(" && ")[0])
-    nodes = [f"system:{program}:{name}" for name in ("w2", "w3") for program in ("node", "kube-proxy", "flannel")]
+    nodes = [f"system:{program}:{name}" for name in ("w2", "w3") for program in ("node", "kube-proxy", "flannel", "netpol")]
     assert refused == ["system:kube-proxy", *nodes]
 
 
 def test_all_users_of_an_expelled_node_are_denied() -> None:
     """Each client certificate of a node for the API has its own user name, which contains the name of the node."""
     table = yaml.safe_load((ROOT / "roles/pki/vars/main/certificates.yml").read_text(encoding="utf-8"))["__pki_certificates"]
-    own = [row for kind in ("node", "flannel_kubernetes") for row in table[kind] if "client" in row["usages"]]
+    table = _standalone.with_certificates(table, node="w2")
+    own = [
+        row for kind in ("node", "kube_proxy", "flannel_kubernetes", "network_policy") for row in table[kind] if "client" in row["usages"]
+    ]
     signed = {row["common_name"].replace("{{ __pki_self.name }}", "w2"): row["organizations"] for row in own}
     assert signed == {user: [group] for user, group in _authorization.users("w2").items()}

@@ -10,6 +10,7 @@ from typing import Any
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _standalone
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _host_files
 
 ROLES = Path(__file__).resolve().parents[5] / "roles"
@@ -24,11 +25,13 @@ COMPONENTS = {
     if name.endswith(("_components", "_approver")) and isinstance(value, list)
     for entry in value
     if isinstance(entry, dict) and "unit_template" in entry
-}
+} | {entry["name"]: entry for entry in _standalone.definitions(["network_policy"], present=[], templates={})}
 
 
 def test_certificates_are_those_of_the_role() -> None:
     of_role = {kind: {one["path"]: one["authority"] for one in entries} for kind, entries in VARIABLES["__pki_certificates"].items()}
+    standalone = itertools.chain(*_standalone.with_certificates({}, node="w1").values())
+    of_role |= {one["name"]: {one["path"]: one["authority"]} for one in standalone}
     assert of_role == _host_files.CERTIFICATES
 
 

@@ -8,6 +8,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components imp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._rollout_plan import HostPlan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide
 from tests import observations
+from tests.observations import NETWORK
 
 KINDS = {"e1": ["etcd"], "m1": ["etcd", "master", "node"], "m2": ["etcd", "master", "node"], "w1": ["worker", "node"]}
 TOPOLOGY = {
@@ -20,6 +21,7 @@ TOPOLOGY = {
     "etcd_replaced": {},
     "hooks": {"before_run": "/hook.yml"},
     "has_cloud_provider": False,
+    "network": NETWORK,
     "pools": {},
     "components": ["etcd", "kubelet", "node-exporter"],
     "versions": {"kubernetes": "1.37.1"},
@@ -45,6 +47,7 @@ def test_survey():
         "w1": {"components": {}, "etcd": {"quorum": True}, "reboot": {"planned": True}, "unmanaged_services": ["firewalld"]},
     }
     assert filled(_decide.survey(TOPOLOGY, {name: {**observations.ordinary(), **one} for name, one in observed.items()})) == {
+        "has_network": True,
         "to_compare": ["e1", "m2", "w1"],
         "nodes_to_compare": ["m2", "w1"],
         "masters": ["m2"],

@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model 
     Node,
     Server,
 )
+from tests.observations import NETWORK
 
 NOW = 1_800_000_000.0  # 2027-01-15 08:00 UTC
 DAY = 86400.0
@@ -39,7 +40,8 @@ def topology(workers: int = 3, *, external: bool = False, **changes: Any) -> dic
     }
     return {
         "name": "production",
-        "api": {"balanced": True},
+        "api": {"balanced": True, "virtual_address": ""},
+        "network": NETWORK,
         "versions": VERSIONS,
         "hosts": hosts,
         "in_use": [*hosts],

@@ -206,7 +206,7 @@ def test_healthy_cluster_has_no_findings() -> None:
             id="new host",
         ),
         pytest.param(
-            {"hosts": {"w3": {"units": {"kubelet": "active"}}}, "wanted": {"api": {"balanced": False}}},
+            {"hosts": {"w3": {"units": {"kubelet": "active"}}}, "wanted": {"api": {"balanced": False, "virtual_address": ""}}},
             [f"w inventory: {name} is not installed yet on w3" for name in ("kube-proxy", "containerd", "flanneld")],
             id="missing components",
         ),
@@ -433,3 +433,15 @@ def test_snapshots_on_members_are_no_backup(days, keys, expected):
     hosts = {name: dataclasses.replace(host, snapshot=NOW - 60) for name, host in found.hosts.items()}
     found = dataclasses.replace(found, hosts=hosts, snapshot=0, backup=NOW - days * DAY if days else 0, backup_has_keys=keys)
     assert [one.what.replace(",", ";").partition(";")[0] for one in _findings.findings(found)] == expected
+
+
+@pytest.mark.parametrize(("holders", "where"), [(["m2"], ""), ([], "no master"), (["m1", "m3"], "m1, m3")])
+def test_virtual_address_is_on_one_master(holders, where):
+    running = units(["etcd", "master", "node", "containerd", "virtual_address"])
+    hosts = {name: {**running, "addresses": ("192.0.2.5",) * (name in holders)} for name in ("m1", "m2", "m3")}
+    found = shown({"hosts": hosts, "wanted": {"api": {"balanced": True, "virtual_address": "192.0.2.5"}}})
+    assert found == [f"b api: the virtual address 192.0.2.5 is on {where}"] * bool(where)
+
+
+def test_policies_without_an_engine():
+    assert shown({"hosts": {"m1": {"policies": ("shop/deny",)}}}) == ["w network: nothing enforces the NetworkPolicies shop/deny"]

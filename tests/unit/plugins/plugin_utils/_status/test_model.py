@@ -120,6 +120,7 @@ def test_observation_of_a_host(timer: str, units: dict[str, str]) -> None:
         clock_skew=1.5,
         free=5.0,
         snapshot=1_800_000_000.0,
+        addresses=("127.0.0.1",),
     )
 
 
@@ -149,7 +150,9 @@ def test_what_was_taken_from_a_host() -> None:
         "reboot": None,
         "space": {},
     }
-    host = _model.host({"ansible_facts": {"host_observation": observed}}, login="w1", wanted={"address": "192.0.2.1"}, programs=["/opt"])
+    host = _model.host(
+        {"ansible_facts": {"host_observation": observed}}, login="w1", wanted={"address": "192.0.2.1", "kinds": ["node"]}, programs=["/opt"]
+    )
     assert (host.drift, host.subnet, host.silent) == ((("flanneld", "the interface is down"),), "10.244.1.0/24", ("10.244.2.0/24",))
     assert [one.split()[:3] for one in host.damage] == [
         ["/etc/a", "is", "missing"],

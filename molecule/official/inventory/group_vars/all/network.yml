@@ -1,0 +1,3 @@
+---
+# The stand-ins for upstream have no image of the policy engine.
+cluster_network_policy: none

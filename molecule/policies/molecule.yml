@@ -1,0 +1,11 @@
+---
+# NetworkPolicies on two workers with Debian's kernel. The master is a container, because an emulated one would be too slow.
+scenario:
+  name: policies
+  test_sequence:
+    - create
+    - converge
+    - idempotence
+    - verify tests
+    - verify ../shared/secrets
+    - destroy

@@ -1,0 +1,172 @@
+"""NetworkPolicies in a new cluster, whose inventory does not ask for them. Each test continues from the state that the previous one left."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+
+import pytest
+
+from tests.cluster.hosts import run_command, run_parallel, start_times
+from tests.cluster.lab_command import run_lab_command
+from tests.cluster.playbook import assert_ok, run_playbook
+from tests.cluster.ssh import pipe_file
+from tests.cluster.wait import wait_until, wait_until_empty
+from tests.cluster.workload import image_name
+
+ENGINE = "kube-network-policies"
+PODS = {"server": ("shop", "w1"), "near": ("shop", "w1"), "far": ("shop", "w2"), "stranger": ("other", "w2")}
+PATHS = {(client, "server", port) for client in ("near", "far", "stranger") for port in (8080, 8081)} | {("far", "near", 8080)}
+UNSELECTED = {("far", "near", 8080)}
+SERVER = {"matchLabels": {"app": "server"}}
+FROM_FAR = {"podSelector": SERVER, "ingress": [{"from": [{"podSelector": {"matchLabels": {"app": "far"}}}]}]}
+
+
+def of(client):
+    return {path for path in PATHS if path[0] == client}
+
+
+class Shop:
+    """Pods that listen on two ports, and one policy."""
+
+    def __init__(self, api, kubectl, hosts):
+        self._api, self._kubectl, self._hosts = api, kubectl, hosts
+
+    def apply(self, thing):
+        self._kubectl("apply", "--validate=false", "--filename=-", stdin=json.dumps(thing))
+
+    def set_policy(self, spec):
+        metadata = {"name": "rules", "namespace": "shop"}
+        self.apply(
+            {
+                "apiVersion": "networking.k8s.io/v1",
+                "kind": "NetworkPolicy",
+                "metadata": metadata,
+                "spec": {"policyTypes": ["Ingress"], **spec},
+            }
+        )
+
+    def connects(self, path):
+        """From the network of a pod. kubectl exec would take seconds on an emulated processor."""
+        client, server, port = path
+        address = self._api.get(f"/api/v1/namespaces/shop/pods/{server}")["status"]["podIP"]
+        pid = f"$(grep -lsxz HOSTNAME={client} /proc/[0-9]*/environ | cut -d/ -f3 | head -1)"
+        done = self._hosts[PODS[client][1]].run(f"nsenter --net --target {pid} timeout 4 bash -c ': </dev/tcp/{address}/{port}'")
+        assert done.rc in (0, 124), done.stderr
+        return done.rc == 0
+
+    def assert_open(self, expected, *, within=60):
+        wait_until_empty(
+            "the expected connections",
+            lambda: {path for path, found in run_parallel(self.connects, PATHS).items() if found} ^ expected,
+            within=within,
+        )
+
+
+@pytest.fixture(scope="module")
+def shop(api, kubectl, hosts, addresses, find_program):
+    archive, found = find_program("agnhost", "agnhost.tar"), Shop(api, kubectl, hosts)
+    run_parallel(
+        lambda name: pipe_file(addresses[name], file=archive, command="ctr --namespace=k8s.io images import --local -"), ["w1", "w2"]
+    )
+    container = {
+        "name": "porter",
+        "image": image_name(archive),
+        "args": ["porter"],
+        "env": [{"name": f"SERVE_PORT_{port}", "value": "hello"} for port in (8080, 8081)],
+        "ports": [{"name": "web", "containerPort": 8080}],
+    }
+    for name, (namespace, node) in PODS.items():
+        found.apply({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}})
+        wait_until("its service account", lambda: api.get(f"/api/v1/namespaces/{namespace}/serviceaccounts/default"), within=30)  # noqa: B023
+        metadata = {"name": name, "namespace": namespace, "labels": {"app": name}}
+        found.apply({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": {"nodeName": node, "containers": [container]}})
+    found.assert_open(PATHS, within=300)
+    yield found
+    kubectl("delete", "namespace", "shop", "other", "--wait=false")
+
+
+@contextlib.contextmanager
+def engine_down(host, *, kill):
+    run_command(host, f"systemctl kill --signal=KILL {ENGINE}; " * kill + f"systemctl stop {ENGINE}")
+    try:
+        yield
+    finally:
+        run_command(host, f"systemctl start {ENGINE}")
+
+
+@pytest.mark.parametrize(
+    ("spec", "expected"),
+    [
+        pytest.param({"podSelector": SERVER}, UNSELECTED, id="deny"),
+        pytest.param(
+            {"podSelector": SERVER, "ingress": [{"ports": [{"port": "web"}]}]}, {path for path in PATHS if path[2] == 8080}, id="named port"
+        ),
+        pytest.param(
+            {
+                "podSelector": SERVER,
+                "ingress": [{"from": [{"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "other"}}}]}],
+            },
+            of("stranger") | UNSELECTED,
+            id="namespace",
+        ),
+        pytest.param(
+            {"podSelector": {}, "policyTypes": ["Egress"], "egress": [{"to": [{"podSelector": SERVER}]}]}, PATHS - UNSELECTED, id="egress"
+        ),
+        pytest.param(FROM_FAR, of("far"), id="allow"),
+    ],
+)
+def test_policy_is_enforced(shop, spec, expected):
+    shop.set_policy(spec)
+    shop.assert_open(expected)
+
+
+def test_metrics_count_dropped_packets(hosts):
+    assert 'verdict="drop"' in run_command(hosts["w1"], "curl -sS http://127.0.0.1:9080/metrics")
+
+
+@pytest.mark.parametrize(("resource", "status"), [("pods", "200"), ("secrets", "403"), ("nodes", "403")])
+def test_engine_may_read_only_what_it_needs(hosts, resource, status):
+    identity = f"--cacert /etc/kubernetes/pki/ca.crt --cert /etc/kubernetes/{ENGINE}/client.crt --key /etc/kubernetes/{ENGINE}/client.key"
+    assert (
+        run_command(hosts["w1"], f"curl -sS -o /dev/null -w %s {identity} https://127.0.0.1:7443/api/v1/{resource}", "%{http_code}")
+        == status
+    )
+
+
+@pytest.mark.parametrize("kill", [True, False], ids=["killed", "stopped"])
+def test_engine_fails_closed(shop, hosts, kill):
+    with engine_down(hosts["w1"], kill=kill):
+        shop.assert_open(UNSELECTED)
+    shop.assert_open(of("far"))
+
+
+def test_lost_rules_are_reported_and_restored(shop, hosts, inventory):
+    run_command(hosts["w1"], f"nft delete table inet {ENGINE}")
+    assert "no NetworkPolicy is enforced on w1" in run_playbook("status", inventory=inventory).flat_output
+    assert_ok(run_playbook("site", inventory=inventory))
+    shop.assert_open(of("far"))
+
+
+def test_rules_are_there_before_the_pods_of_a_rebooted_node(shop, hosts):
+    run_lab_command("restart", "w1")
+    shop.assert_open(of("far"), within=400)
+    enforcing = run_command(hosts["w1"], f"systemctl show --value --property=ActiveEnterTimestampMonotonic {ENGINE}")
+    assert 0 < int(enforcing) < int(start_times(hosts["w1"])["kubelet"])
+
+
+def test_without_the_engine_site_and_status_warn(shop, inventory):
+    for playbook in ("site", "status"):
+        run = assert_ok(run_playbook(playbook, "-ecluster_network_policy=none", inventory=inventory))
+        assert "othing enforces the NetworkPolicies shop/rules" in run.flat_output
+    shop.assert_open(PATHS)
+
+
+def test_running_cluster_gets_an_engine_that_fails_open(shop, hosts, inventory):
+    settings = "-ecluster_network_policy=enforce cluster_network_policy_failure=open"
+    assert "enforced on w1, w2: shop/rules" in assert_ok(run_playbook("site", settings, "--check", inventory=inventory)).flat_output
+    shop.assert_open(PATHS)
+    assert_ok(run_playbook("site", settings, inventory=inventory))
+    shop.assert_open(of("far"))
+    with engine_down(hosts["w1"], kill=True):
+        shop.assert_open(PATHS)

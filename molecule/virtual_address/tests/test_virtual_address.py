@@ -1,0 +1,167 @@
+"""The virtual address. Each test continues from the state that the previous one left."""
+
+from __future__ import annotations
+
+import contextlib
+import re
+import threading
+import time
+from pathlib import Path
+
+import pytest
+
+from lab import versions
+from lab.podman import podman
+from tests.cluster.api import connect
+from tests.cluster.background import BackgroundThreads
+from tests.cluster.hosts import run_command, start_times
+from tests.cluster.partition import dropping
+from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
+from tests.cluster.probe import Probe
+from tests.cluster.wait import wait_until
+
+ADDRESS = "192.168.77.10"
+MASTERS = ("m1", "m2", "m3")
+NEWEST = f"-ecluster_version={versions.DEFAULT['kubernetes']}"
+TAKEOVER_SECONDS = 8  # keepalived takes a silent master for dead before
+
+
+class Holders(BackgroundThreads):
+    """Reads every 10 ms which masters have the address. It needs no network for that."""
+
+    def __init__(self):
+        super().__init__()
+        self._tables = {name: Path(f"/proc/{podman('inspect', '--format={{.State.Pid}}', name).strip()}/net/fib_trie") for name in MASTERS}
+        self._threads = [threading.Thread(target=self._watch, daemon=True)]
+        self.seen = set()
+
+    def now(self):
+        def has(name):
+            return f"-- {ADDRESS}\n" in self._tables[name].read_text()
+
+        # Twice, because the address may move between two reads.
+        return tuple(filter(has, [*filter(has, MASTERS)]))
+
+    def _watch(self):
+        while not self._stop.wait(0.01):
+            self.seen.add(self.now())
+
+
+@pytest.fixture(autouse=True)
+def holders(api, addresses):
+    """Each test begins with ready API servers, and fails if the address was ever in two places."""
+    for name in MASTERS:
+        wait_until_ready(api.at_server(f"https://{addresses[name]}:6443"))
+    with Holders() as watched:
+        wait_until("a holder", watched.now, within=30)
+        yield watched
+    assert max(map(len, watched.seen)) == 1, watched.seen
+
+
+def wait_until_ready(api):
+    wait_until(f"the API at {api.host}", lambda: api.request("/readyz", timeout=2).status == 200, within=120)
+
+
+@contextlib.contextmanager
+def killed(host, unit):
+    run_command(host, f"systemctl kill --signal=KILL {unit}; systemctl stop {unit}")
+    try:
+        yield
+    finally:
+        run_command(host, f"systemctl start --no-block {unit}")
+
+
+def members_in_use(host):
+    return set(re.findall(r"(\S+):2379 .*haproxy", run_command(host, "ss -Htnp state established dport = 2379")))
+
+
+def test_kubeconfig_has_the_address(api, inventory):
+    assert (api.host, api.request("/readyz").status) == (ADDRESS, 200)
+    assert_ok(run_playbook("status", inventory=inventory))
+
+
+def test_api_server_prefers_its_own_member_and_works_without_it(api, hosts, addresses):
+    for name in MASTERS:
+        # Health checks of the other members may be open for a moment.
+        wait_until(f"only the member of {name}", lambda: members_in_use(hosts[name]) == {addresses[name]}, within=10)  # noqa: B023
+    own, started = api.at_server(f"https://{addresses['m2']}:6443"), start_times(hosts["m2"])["kube-apiserver"]
+    with Probe(api=own, name="member") as probe:
+        run_command(hosts["m2"], "systemctl stop etcd")
+        before = len(probe.result.acknowledged_writes)
+        wait_until("writes without the member", lambda: len(probe.result.acknowledged_writes) > before + 5, within=30)
+        assert own.request("/readyz").status == 200
+        run_command(hosts["m2"], "systemctl start etcd")
+    assert (probe.result.failed, start_times(hosts["m2"])["kube-apiserver"]) == ([], started)
+
+
+def test_api_server_leaves_a_member_that_hangs(api, hosts, addresses):
+    own = api.at_server(f"https://{addresses['m3']}:6443")
+    run_command(hosts["m3"], "systemctl kill --signal=STOP etcd")
+    try:
+        wait_until("an API server that misses its member", lambda: own.request("/readyz").status != 200, within=30)
+        wait_until_ready(own)
+    finally:
+        run_command(hosts["m3"], "systemctl kill --signal=CONT etcd")
+
+
+@pytest.mark.parametrize("fault", ["kube-apiserver", "api-virtual-address", "link"])
+def test_address_leaves_a_broken_master_and_does_not_return(api, hosts, addresses, holders, report, fault):
+    [first] = holders.now()
+    began = time.monotonic()
+    with dropping(first) if fault == "link" else killed(hosts[first], fault):
+        wait_until("another holder", lambda: set(holders.now()) - {first}, within=60, every=0.05)
+        report(f"without {fault} the address moved in {time.monotonic() - began:.1f} s")
+        wait_until_ready(api)
+    wait_until_ready(api.at_server(f"https://{addresses[first]}:6443"))
+    time.sleep(TAKEOVER_SECONDS)
+    assert first not in holders.now()
+
+
+def test_master_that_hears_no_vrrp_does_not_take_the_address(holders):
+    deaf = min(set(MASTERS).difference(holders.now()))
+    with dropping(deaf, "ip protocol 112"):
+        time.sleep(2 * TAKEOVER_SECONDS)
+    assert not any(deaf in one for one in holders.seen)
+
+
+def test_address_stays_without_a_quorum(api, hosts):
+    with killed(hosts["m1"], "etcd"), killed(hosts["m2"], "etcd"):
+        time.sleep(2 * TAKEOVER_SECONDS)
+        wait_until("an answer that says what is wrong", lambda: "[-]etcd" in api.request("/readyz").text, within=30)
+
+
+def test_upgrade_under_the_probe(api, inventory, holders, report):
+    with Probe(api=api.at_server(f"https://{ADDRESS}:6443", timeout=10), name="virtual") as probe:
+        assert_ok(run_playbook("upgrade", NEWEST, inventory=inventory))
+    probe.find_lost_writes()
+    result = probe.result
+    report(
+        f"upgrade: {result.reads + len(result.acknowledged_writes)} requests, {len(result.retried)} retried, longest gap {result.longest_gap:.1f} s"
+    )
+    assert (result.failed, result.lost) == ([], [])
+    assert len(set().union(*holders.seen)) > 1
+
+
+@pytest.mark.parametrize(
+    ("address", "words"), [("192.168.77.1", "is in use by the machine"), ("192.168.78.10", "is not on the Ethernet link")]
+)
+def test_unusable_address_is_refused(inventory, address, words):
+    run = assert_unchanged(run_playbook("site", NEWEST, f"-ecluster_api_virtual_address={address}", inventory=inventory))
+    assert run.code != 0
+    assert words in run.flat_output, run.last_lines
+
+
+def test_master_leaves_and_joins(api, inventory):
+    assert_ok(run_playbook("remove", NEWEST, "-eremove_hosts=m3", "-ecluster_allow_even_etcd=true", inventory=inventory))
+    wait_until_ready(api)
+    assert_ok(run_playbook("site", NEWEST, inventory=inventory))
+    assert len(api.get("/api/v1/nodes")["items"]) == len(MASTERS)
+
+
+def test_address_and_preference_are_turned_off_and_on(inventory, hosts, holders):
+    assert_ok(run_playbook("site", NEWEST, '-e{"cluster_api_virtual_address": "", "cluster_etcd_preference": "none"}', inventory=inventory))
+    assert (holders.now(), members_in_use(hosts["m1"])) == ((), set())
+    assert connect(inventory / "admin.kubeconfig").request("/readyz").status == 200
+    assert_ok(run_playbook("site", NEWEST, inventory=inventory))
+    assert holders.now()
+    assert members_in_use(hosts["m1"])

@@ -1,0 +1,93 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: finds out whether the kernel can run kube-proxy with nftables, and the engine of NetworkPolicies."""
+
+from __future__ import annotations
+
+import dataclasses
+import gzip
+import os
+import re
+from collections.abc import Mapping
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _system
+
+NFTABLES, POLICIES = "nftables", "policies"
+
+
+@dataclasses.dataclass(frozen=True)
+class Needs:
+    """What a program needs of the kernel.
+
+    Attributes:
+        options: options of its configuration, each with its module, if it can be one.
+        rules: rules of nftables that need the same. They are checked if the configuration cannot be read.
+        version: the oldest version.
+    """
+
+    options: Mapping[str, str]
+    rules: str
+    version: tuple[int, ...] = ()
+
+
+def _modules(*names: str) -> dict[str, str]:
+    return {name.upper(): name for name in names}
+
+
+NEEDS = {
+    NFTABLES: Needs(
+        _modules("nf_tables", "nft_ct", "nft_fib_ipv4", "nft_masq", "nft_nat", "nft_numgen", "nft_reject"),
+        "ct state new fib daddr type local numgen random mod 2 == 0 masquerade",
+        (5, 13),
+    ),
+    POLICIES: Needs(
+        {
+            **_modules("nf_tables", "nft_ct", "nft_queue"),
+            "NF_CT_NETLINK": "nf_conntrack_netlink",
+            "NF_TABLES_INET": "",
+            "NETFILTER_NETLINK_GLUE_CT": "",
+            "NF_CONNTRACK_LABELS": "",
+        },
+        "ct state new queue num 100",
+    ),
+}
+
+
+def lack(needs: Needs, *, release: str, configuration: str) -> str:
+    """What a kernel lacks by its release and configuration; empty if nothing."""
+    if tuple(int(number) for number in re.findall(r"\d+", release)[:2]) < needs.version:
+        return f"it is older than {'.'.join(map(str, needs.version))}"
+    missing = [f"CONFIG_{name}" for name in needs.options if configuration and f"\nCONFIG_{name}=" not in configuration]
+    return f"it lacks {', '.join(missing)}" if missing else ""
+
+
+def observe(name: str) -> str | None:
+    """Why this kernel lacks an ability. Empty if it has it, None if nothing tells."""
+    needs, release = NEEDS[name], os.uname().release
+    configuration = _configuration(release)
+    if reason := lack(needs, release=release, configuration=configuration):
+        return reason
+    # A container sees the configuration of the kernel at best, but not its modules.
+    if not configuration or os.path.exists("/run/systemd/container"):
+        return _checked(needs.rules)
+    modules = _system.unloadable(module for option, module in needs.options.items() if f"\nCONFIG_{option}=m" in configuration)
+    return f"it cannot load {', '.join(modules)}" if modules else ""
+
+
+def _configuration(release: str) -> str:
+    packed = _files.read_file("/proc/config.gz")
+    content = (
+        gzip.decompress(packed)
+        if packed
+        else _files.read_file(f"/boot/config-{release}") or _files.read_file(f"/lib/modules/{release}/config")
+    )
+    return (content or b"").decode("utf-8", "replace")
+
+
+def _checked(rules: str) -> str | None:
+    try:
+        done = _host.run(["nft", "--check", f"table ip quorate {{ chain check {{ {rules}; }}; }}"], check=False, timeout=10)
+    except _host.HostError:
+        return None
+    return f"it refuses the rule '{rules}' of nftables" if done.code else ""

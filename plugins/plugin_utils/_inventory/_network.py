@@ -1,0 +1,132 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the network that an inventory chooses, and the kinds of hosts that follow from it."""
+
+from __future__ import annotations
+
+import dataclasses
+import ipaddress
+from collections.abc import Mapping
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_FOLDER
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _pod_network
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import NONE, Inventory
+
+PODS_IPV6, SERVICES_IPV6 = "cluster_pod_network_ipv6", "cluster_service_network_ipv6"
+POLICY = "network_policy"
+"""The kind of the nodes that enforce NetworkPolicies."""
+
+DNS_INDEX = 10  # by convention the DNS Service has the tenth address of the service network
+
+VIRTUAL_ADDRESS_PACKAGES = {"ip": "iproute2", "keepalived": "keepalived"}
+
+UNRECORDED = {"cluster_network": "flannel", PODS_IPV6: "", SERVICES_IPV6: ""}
+"""Settings that cannot change. Hosts record them only if they have another value than this."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Plugin:
+    """A value of cluster_network: its packages with plugins of CNI, and the file that shows that it works on a node."""
+
+    packages: tuple[str, ...] = ()
+    ready_path: str = ""
+
+
+PLUGINS = {"flannel": Plugin(("flannel_cni",), _pod_network.SUBNET_FILE), NONE: Plugin()}
+
+
+@dataclasses.dataclass(frozen=True)
+class Network:
+    """The network of a cluster.
+
+    Attributes:
+        plugin: the variable cluster_network.
+        is_own: whether the user brings the CNI.
+        cni_directories: where container runtimes look for plugins. Old ones of add-ons must not replace ours, so their folder is last.
+        ready_path: the default of workers_network_ready_path.
+        pods: the network of each address family, IPv4 first. Likewise C(services), and the addresses in C(dns).
+        proxy_mode: what auto means in workers_kube_proxy_mode.
+        policy: the variable cluster_network_policy.
+        policy_fails_open: whether connections are allowed while the policy engine is down.
+        node_kinds: the kinds that nodes have because of these choices.
+    """
+
+    plugin: str
+    is_own: bool
+    cni_directories: tuple[str, ...]
+    ready_path: str
+    pods: tuple[str, ...]
+    services: tuple[str, ...]
+    dns: tuple[str, ...]
+    proxy_mode: str
+    policy: str
+    policy_fails_open: bool
+    node_kinds: tuple[str, ...]
+
+
+def network(inventory: Inventory, *, binaries: Mapping[str, str]) -> Network:
+    """The network of an inventory that has no errors."""
+    plugin, policy = inventory.setting("cluster_network"), inventory.setting("cluster_network_policy")
+    pods, services = (
+        [ipaddress.ip_network(text) for text in map(inventory.setting, names) if text]
+        for names in (("cluster_pod_network", PODS_IPV6), ("cluster_service_network", SERVICES_IPV6))
+    )
+    kinds = {
+        _component_table.OWN_NETWORK: plugin == NONE,
+        _component_table.OWN_PROXY: not inventory.setting("cluster_kube_proxy"),
+        POLICY: policy == "enforce" or (policy == "auto" and inventory.scale.policies and plugin != NONE),
+    }
+    return Network(
+        plugin=plugin,
+        is_own=plugin == NONE,
+        cni_directories=(*(binaries[name] for name in ("cni_plugins", *PLUGINS[plugin].packages)), CNI_FOLDER),
+        ready_path=PLUGINS[plugin].ready_path,
+        pods=tuple(map(str, pods)),
+        services=tuple(map(str, services)),
+        dns=tuple(str(one[DNS_INDEX]) for one in services),
+        proxy_mode="nftables" if inventory.scale.nftables else "iptables",
+        policy=policy,
+        policy_fails_open=inventory.setting("cluster_network_policy_failure") == "open",
+        node_kinds=tuple(kind for kind, applies in kinds.items() if applies),
+    )
+
+
+def fixed_settings(chosen: Network) -> dict[str, str]:
+    values = {"cluster_network": chosen.plugin, PODS_IPV6: "".join(chosen.pods[1:]), SERVICES_IPV6: "".join(chosen.services[1:])}
+    return {name: value for name, value in values.items() if value != UNRECORDED[name]}
+
+
+def kinds(inventory: Inventory, node: str, chosen: Network) -> list[str]:
+    """The kinds of a master or worker."""
+    found = [kind for kind in chosen.node_kinds if kind != POLICY or not _ignores_policy(inventory, node)]
+    if node in inventory.masters:
+        found += ["etcd_balancer"] * _prefers_local_etcd(inventory, node)
+        found += ["virtual_address"] * bool(inventory.of(node, "cluster_api_virtual_address", ""))
+    return found
+
+
+def abilities(inventory: Inventory, node: str, chosen: Network) -> dict[str, bool]:
+    """What the kernel of a node is asked for, and whether the node needs it. The other answers decide the defaults of a new cluster."""
+    mode = inventory.of(node, "workers_kube_proxy_config", {}).get("mode") or inventory.of(node, "workers_kube_proxy_mode", "auto")
+    needed = {}
+    if _component_table.OWN_PROXY not in chosen.node_kinds and mode in ("auto", "nftables"):
+        needed[_abilities.NFTABLES] = "nftables" in (mode, chosen.proxy_mode)
+    if not _ignores_policy(inventory, node) and chosen.policy in ("auto", "enforce"):
+        needed[_abilities.POLICIES] = POLICY in chosen.node_kinds
+    return {name: needs for name, needs in needed.items() if needs or inventory.is_new}
+
+
+def _ignores_policy(inventory: Inventory, node: str) -> bool:
+    return bool(inventory.of(node, "node_ignores_network_policy", False))
+
+
+def _prefers_local_etcd(inventory: Inventory, master: str) -> bool:
+    preference = inventory.of(master, "cluster_etcd_preference", "auto")
+    by_default = inventory.scale.local_etcd and inventory.of(master, "cluster_api_balanced", True)
+    has_choice = (
+        master in inventory.etcd and len(inventory.etcd) > 1 and "etcd-servers" not in inventory.of(master, "masters_api_server_flags", {})
+    )
+    return has_choice and bool(preference == "local" or (preference == "auto" and by_default))

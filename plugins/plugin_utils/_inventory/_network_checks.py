@@ -1,0 +1,148 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: checks the choice of the pod network, the settings of dual stack, and the virtual address."""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+from collections.abc import Iterator, Mapping
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import address, address_problem, ipv6_address, ipv6_network, network
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import NONE, Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import PODS_IPV6, SERVICES_IPV6
+
+EXAMPLES = {PODS_IPV6: "fd00:10:244::/52", SERVICES_IPV6: "fd00:10:96::/112"}
+UNICAST = (ipaddress.IPv6Network("2000::/3"), ipaddress.IPv6Network("fc00::/7"))
+SERVICE_PREFIXES = range(64, 125)
+NODE_PREFIX, MOST_NODE_BITS = 64, 16  # of the controller manager
+DUAL_STACK_BACKENDS = ("host-gw", "vxlan", "wireguard")
+CONTROLLERS, VIRTUAL = "masters_controller_manager_flags", "cluster_api_virtual_address"
+
+FLAGS_WITH_BOTH_FAMILIES = {
+    "masters_api_server_flags": ("service-cluster-ip-range",),
+    CONTROLLERS: ("cluster-cidr", "service-cluster-ip-range"),
+    "workers_kubelet_flags": ("node-ip",),
+}
+
+Findings = Iterator[tuple[str, str]]
+"""What is wrong, and the remedy."""
+
+
+def problems(inventory: Inventory) -> Iterator[Problem]:
+    """All errors in these settings."""
+    given = {name: inventory.setting(name) for name in EXAMPLES}
+    found = [*_choice(inventory), *_virtual_address(inventory), *(_dual_stack(inventory, given) if any(given.values()) else ())]
+    yield from (Problem(place="all hosts", what=what, remedy=remedy) for what, remedy in found)
+    networks = {name: parsed for name, text in given.items() if (parsed := ipv6_network(text))}
+    owners: dict[ipaddress.IPv6Address, str] = {}
+    for node in inventory.nodes if networks else ():
+        found = [*_node_address(inventory, node, networks=networks, owners=owners), *_node_settings(inventory, node)]
+        yield from (Problem(hosts=(node,), what=what, remedy=remedy) for what, remedy in found)
+
+
+def _choice(inventory: Inventory) -> Findings:
+    if (plugin := inventory.setting("cluster_network")) == NONE:
+        return
+    remedy = "For a CNI of your own, set cluster_network: none. Otherwise remove"
+    if not inventory.setting("cluster_kube_proxy"):
+        yield (
+            f"cluster_kube_proxy is false, but {plugin} does not replace kube-proxy, so no Service would work",
+            f"{remedy} cluster_kube_proxy",
+        )
+    for name in ("addons_network_objects", "addons_network_text"):
+        if any(inventory.of(master, name, None) for master in inventory.masters):
+            yield f"{name} would have no effect, because cluster_network is {plugin}", f"{remedy} {name}"
+
+
+def _virtual_address(inventory: Inventory) -> Findings:
+    if not (text := inventory.setting(VIRTUAL)):
+        return
+    remedy = "Choose a free address on the link of the masters, without a prefix or port"
+    if reason := address_problem(text):
+        yield f"{VIRTUAL} {show(text)} {reason}", remedy
+        return
+    for host in inventory.hosts:
+        if text in (inventory.address(host), inventory.connection(host)):
+            yield f"{VIRTUAL} {text} is the address of {host}", remedy
+    for name in ("cluster_pod_network", "cluster_service_network"):
+        if address(text) in (network(inventory.setting(name)) or ()):
+            yield f"{VIRTUAL} {text} lies in {name}", remedy
+
+
+def _dual_stack(inventory: Inventory, given: Mapping[str, str]) -> Findings:
+    for name, text in given.items():
+        parsed, remedy = ipv6_network(text), f"Set {name} to a network such as {EXAMPLES[name]}"
+        if not text:
+            yield f"{name} is empty, but dual stack needs IPv6 networks for both pods and Services", remedy
+        elif network(text):
+            yield f"{name} {text} is an IPv4 network, which belongs into {name.removesuffix('_ipv6')}", remedy
+        elif parsed is None or not any(map(parsed.subnet_of, UNICAST)):
+            yield f"{name} {show(text)} is no global or unique local IPv6 network (no bits set beyond the prefix)", remedy
+    pods, services = map(ipv6_network, given.values())
+    if services and services.prefixlen not in SERVICE_PREFIXES:
+        yield f"{SERVICES_IPV6} {services} needs a prefix from /{SERVICE_PREFIXES[0]} to /{SERVICE_PREFIXES[-1]}", "Use a /112"
+    if pods and services and pods.overlaps(services):
+        yield f"{PODS_IPV6} {pods} overlaps {SERVICES_IPV6} {services}", "Choose two networks apart from each other"
+    if pods and inventory.masters:
+        yield from _room(inventory, pods)
+    if inventory.setting("cluster_pools"):
+        yield (
+            "cluster_pools is set, but the nodes of pools get no IPv6 address",
+            "List the workers of a dual-stack cluster in the inventory",
+        )
+
+
+def _room(inventory: Inventory, pods: ipaddress.IPv6Network) -> Findings:
+    prefix = str(inventory.of(inventory.masters[0], CONTROLLERS, {}).get("node-cidr-mask-size-ipv6") or NODE_PREFIX)
+    if not re.fullmatch(r"[0-9]{1,3}", prefix):
+        return
+    bits, remedy = int(prefix) - pods.prefixlen, f"Use a /{int(prefix) - 12}, or set node-cidr-mask-size-ipv6 in {CONTROLLERS}"
+    if bits > MOST_NODE_BITS:
+        yield (
+            f"{PODS_IPV6} {pods} is too large: the controller manager divides at most a /{int(prefix) - MOST_NODE_BITS} into subnets /{prefix}",
+            remedy,
+        )
+    elif (room := int(2**bits)) < len(inventory.nodes):
+        yield (
+            f"{PODS_IPV6} {pods} has room for {room} nodes, each of which gets a /{prefix} of it, but there are {len(inventory.nodes)}",
+            remedy,
+        )
+
+
+def _node_address(
+    inventory: Inventory, node: str, *, networks: Mapping[str, ipaddress.IPv6Network], owners: dict[ipaddress.IPv6Address, str]
+) -> Findings:
+    text = inventory.of(node, "node_address_ipv6", "")
+    own, remedy = ipv6_address(text), "Set node_address_ipv6 to the address by which the other nodes reach this one, without a prefix"
+    if own is None or not any(own in one for one in UNICAST):
+        yield (
+            f"node_address_ipv6 {f'{show(text)} is no global or unique local IPv6 address' if text else 'is not set, but the cluster is dual-stack'}",
+            remedy,
+        )
+        return
+    if owners.setdefault(own, node) != node:
+        yield f"node_address_ipv6 {own} is also that of {owners[own]}", remedy
+    yield from ((f"node_address_ipv6 lies in {name} {one}", f"Choose another {name}") for name, one in networks.items() if own in one)
+    accepted = inventory.of(node, "node_firewall_networks", [])
+    if accepted and not any(own in (ipv6_network(one) or ()) for one in accepted):
+        yield "node_address_ipv6 is in none of node_firewall_networks", "Add the IPv6 network of the nodes there"
+
+
+def _node_settings(inventory: Inventory, node: str) -> Findings:
+    for variable, names in FLAGS_WITH_BOTH_FAMILIES.items():
+        flags = inventory.of(node, variable, {})
+        for name in names:
+            if name in flags and ":" not in str(flags[name]):
+                yield f"{name} in {variable} lacks IPv6, but the cluster is dual-stack", "Remove the flag"
+    if inventory.of(node, CONTROLLERS, {}).get("node-cidr-mask-size"):
+        yield f"{CONTROLLERS} has node-cidr-mask-size, which Kubernetes refuses with dual stack", "Rename it to node-cidr-mask-size-ipv4"
+    if not inventory.flannel_store:
+        return
+    further = inventory.of(node, "flannel_network", {})
+    if (backend := inventory.of(node, "flannel_backend", {}).get("Type", "vxlan")) not in DUAL_STACK_BACKENDS:
+        yield f"the backend {show(backend)} of flannel has no IPv6", f"Set flannel_backend to one of {', '.join(DUAL_STACK_BACKENDS)}"
+    for key in sorted(further.keys() & {"EnableIPv4", "EnableIPv6", "IPv6Network"}):
+        yield f"flannel_network has {key}, which follows from {PODS_IPV6}", f"Take {key} out of flannel_network"

@@ -1,0 +1,10 @@
+---
+- name: Wait until the nodes are ready
+  ansible.builtin.import_tasks: nodes.yml
+  vars: {__addons_waits: true}
+  when: __addons_expects_network
+
+- name: Say what the nodes wait for
+  ansible.builtin.debug:
+    msg: Nodes are NotReady, and DNS does not run, until they have a CNI. Install one, or put its manifests into addons_network_text.
+  when: not __addons_expects_network

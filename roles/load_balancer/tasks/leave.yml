@@ -1,0 +1,5 @@
+---
+- name: Give up the virtual address
+  quorate.kubernetes.components:
+    components:
+      - {name: api-virtual-address, state: absent}

@@ -1,0 +1,59 @@
+"""Which components and defaults follow from the choices about the network."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness, _scale, _topology
+from tests.unit.plugins.plugin_utils._inventory.test_topology import fact, inventory
+
+NEW, OLD = _scale.Scale(local_etcd=True, nftables=True, policies=True), _scale.Scale()
+OPTIONAL = {"flanneld", "kube-proxy", "kube-network-policies", "etcd-load-balancer", "api-virtual-address"}
+FORMER = {"flanneld", "kube-proxy"}
+OWN = {"cluster_network": "none", "cluster_kube_proxy": False}
+
+
+@pytest.mark.parametrize(
+    ("scale", "settings", "expected"),
+    [
+        (OLD, {}, FORMER),
+        (OLD, {"cluster_network_policy": "enforce"}, FORMER | {"kube-network-policies"}),
+        (OLD, {"cluster_etcd_preference": "local"}, FORMER | {"etcd-load-balancer"}),
+        (NEW, {"cluster_api_virtual_address": "192.0.2.5"}, OPTIONAL),
+        (NEW, {"cluster_network_policy": "none", "cluster_etcd_preference": "none"}, FORMER),
+        (NEW, {"node_ignores_network_policy": True, "masters_api_server_flags": {"etcd-servers": "https://etcd:2379"}}, FORMER),
+        (NEW, OWN, {"etcd-load-balancer"}),
+        (NEW, {**OWN, "groups": {"masters": ["m1", "m2"], "workers": ["w1"], "etcd": ["e1", "e2", "e3"]}}, set()),
+    ],
+)
+def test_components_of_a_master(scale, settings, expected):
+    found = _topology.topology(dataclasses.replace(inventory(**settings), scale=scale))
+    assert OPTIONAL.intersection(_component_table.on_host(found.hosts["m1"].kinds)) == expected
+    assert found.network.proxy_mode == ("nftables" if scale is NEW else "iptables")
+
+
+def test_replaced_programs_are_not_downloaded():
+    def files(topology):
+        target = _plan.Target(frozenset(topology["hosts"]["w1"]["kinds"]), topology["versions"], "amd64", "/opt", images=False)
+        return {one.file for one in _plan.expand(_component_table.artifacts(), target)}
+
+    assert files(fact()) - files(fact(**OWN)) == {"flannel", "flanneld", "kube-proxy"}
+
+
+@pytest.mark.parametrize(("endpoint", "url"), [("", "https://192.0.2.5:6443"), ("api.example.com:6443", "https://api.example.com:6443")])
+def test_virtual_address_is_in_the_certificates(endpoint, url):
+    api = fact(cluster_api_virtual_address="192.0.2.5", cluster_api_endpoint=endpoint)["api"]
+    assert (api["endpoint"], api["virtual_router_id"]) == (url, 5)
+    assert "192.0.2.5" in api["addresses"]
+
+
+def test_network_cannot_change_in_either_direction():
+    usual, own = fact()["fixed_settings"], fact(**OWN)["fixed_settings"]
+    assert _fitness.setting_changes(own, recorded="") == []
+    assert _fitness.setting_changes(own, recorded=json.dumps(usual)) == ["cluster_network from flannel to none"]
+    assert _fitness.setting_changes(usual, recorded=json.dumps(own)) == ["cluster_network from none to flannel"]
