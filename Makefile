@@ -12,6 +12,9 @@ ETCD ?=
 SCENARIO ?=
 # More arguments for the program that the target runs, such as ansible-playbook or pytest.
 ARGS ?=
+# For the target conformance: conformance, network-policy, dual-stack or a regular expression; and how many tests run at once.
+FOCUS ?= conformance
+PROCESSES ?=
 # Where the scenario journey installs the collection from: package or git.
 INSTALL ?= package
 # The versions of ansible-core for the target playbook-tests: oldest, all, or a list such as "2.19 2.20".
@@ -150,6 +153,12 @@ molecule: tested-binaries ## test whole clusters in containers: SCENARIO=name (d
 	@$(if $(filter arm64,$(SCENARIO)),$(LAB) binaries --architecture arm64 --only $(ARM64_PACKAGES))
 	@$(if $(filter large,$(SCENARIO)),$(LAB) binaries --only kwok)
 	QUORATE_TEST_INSTALL=$(INSTALL) tests/gate/molecule.sh $(or $(SCENARIO),$(CORE))
+
+# Neither make nor the shell may expand the regular expression.
+.PHONY: conformance
+conformance: export QUORATE_FOCUS := $(value FOCUS)
+conformance: setup ## run or resume Kubernetes' end-to-end tests on the cluster of INVENTORY: FOCUS=conformance PROCESSES=8
+	@exec $(LAB) conformance --inventory "$(INVENTORY)" --focus="$$QUORATE_FOCUS" $(if $(PROCESSES),--processes $(PROCESSES)) $(ARGS)
 
 .PHONY: bench
 bench: venv ## compare the run time of a playbook with ansible -m ping, for the cluster of INVENTORY

@@ -13,6 +13,7 @@ from pathlib import Path
 
 from . import image, inventory, paths, platform, runtimes, setup
 from .binaries import Builder
+from .conformance import command as conformance
 from .podman import Lab, parallel
 from .process import LabError, locked, print_status
 from .versions import ON_REQUEST, ONLY_FOR_TESTS, PACKAGES, packages_to_build
@@ -46,6 +47,7 @@ def parser() -> argparse.ArgumentParser:
     destroy = commands.add_parser("destroy", help="remove the hosts with their networks and volumes")
     destroy.add_argument("--inventory", type=Path, help="only the hosts of this inventory")
     destroy.add_argument("--cache", action="store_true", help="also remove the images, the keys and the programs")
+    conformance.add_arguments(commands.add_parser("conformance", help="run Kubernetes' end-to-end tests on a cluster of the lab"))
     verbs = {
         "restart": "reboot a host",
         "kill": "power a host off without a shutdown",
@@ -90,6 +92,8 @@ def run_command(options: argparse.Namespace) -> None:
         with hosts_lock(cache):
             lab.make(hosts, inventory=options.inventory.resolve(), fresh=options.fresh)
         print_status(f"{len(hosts)} hosts are reachable after {time.monotonic() - started:.1f} s")
+    elif options.command == "conformance":
+        conformance.run(options, cache)
     elif options.command == "destroy":
         lab.destroy(inventory=options.inventory and options.inventory.resolve(), delete_cache=options.cache)
     else:
