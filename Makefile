@@ -38,14 +38,14 @@ LAB := $(VENV)/bin/python -m lab
 # The versions of etcd for the integration tests.
 TESTED_ETCD := 3.7.3 3.6.16
 
-# The version of Kubernetes that the upgrade scenarios start from. The scenarios journey and runtimes use it, too.
+# The version of Kubernetes that the upgrade scenarios start from. Some other scenarios use it, too.
 UPGRADE_FROM := 1.36.4
 
 # What a worker and its tests need in the scenario arm64.
 ARM64_PACKAGES := agnhost cni_plugins containerd coredns flannel flannel_cni kubernetes pause runc
 
 # The scenarios in LONG run only with test-all.
-LONG := arm64 cloud distributions events external heal journey large members members_moved official one_master ordinary pools reboot rotate runtimes server takeover team upgrade_failure
+LONG := arm64 cloud distributions dual_stack events external heal journey large members members_moved official one_master ordinary own_network policies pools reboot rotate runtimes server takeover team upgrade_failure virtual_address
 SCENARIOS := $(patsubst molecule/%/molecule.yml,%,$(wildcard molecule/*/molecule.yml))
 CORE := $(filter-out $(LONG),$(SCENARIOS))
 
@@ -148,7 +148,7 @@ untimed-integration: venv
 
 .PHONY: molecule
 molecule: tested-binaries ## test whole clusters in containers: SCENARIO=name (default: all except the long ones)
-	@$(if $(filter upgrade% journey runtimes,$(or $(SCENARIO),$(CORE))),$(LAB) binaries --kubernetes $(UPGRADE_FROM))
+	@$(if $(filter upgrade% journey own_network pools runtimes virtual_address,$(or $(SCENARIO),$(CORE))),$(LAB) binaries --kubernetes $(UPGRADE_FROM))
 	@$(if $(filter runtimes,$(SCENARIO)),$(LAB) runtimes)
 	@$(if $(filter arm64,$(SCENARIO)),$(LAB) binaries --architecture arm64 --only $(ARM64_PACKAGES))
 	@$(if $(filter large,$(SCENARIO)),$(LAB) binaries --only kwok)
@@ -167,6 +167,10 @@ bench: venv ## compare the run time of a playbook with ansible -m ping, for the 
 .PHONY: bench-scale
 bench-scale: venv ## measure the control node with 50, 200 and 2,000 played workers: ARGS="--workers 50 --runs unchanged status"
 	@PYTHONPATH=collections python -m tests.bench.scale $(ARGS)
+
+.PHONY: bench-power
+bench-power: venv ## measure requests to the other API servers while a master of INVENTORY is cut off
+	@python -m tests.bench.power "$(INVENTORY)"
 
 .PHONY: bench-joins
 bench-joins: tested-binaries ## measure how long 200 simulated machines of a pool take to join at once (ARGS=number)

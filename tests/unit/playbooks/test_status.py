@@ -93,7 +93,9 @@ class Status:
 
     def run(self, results: Mapping[str, list[Any]], *options: str) -> tuple[int, str]:
         """Run the playbook. `results` replaces results of healthy hosts. None is a lost connection."""
-        healthy: dict[str, list[Any]] = {f"{name} host_facts": [observation(["etcd", "master", "node", "containerd"])] for name in MASTERS}
+        healthy: dict[str, list[Any]] = {
+            f"{name} host_facts": [observation(["etcd", "etcd_balancer", "master", "node", "containerd"])] for name in MASTERS
+        }
         healthy |= {f"{name} host_facts": [observation(["node", "containerd"])] for name in WORKERS}
         healthy |= {f"{name} cluster_info": [cluster()] for name in MASTERS}
         (self._actions / "results.json").write_text(json.dumps({**healthy, **results}), encoding="utf-8")
@@ -170,7 +172,10 @@ def test_run_with_a_limit_fails_too(status: Status) -> None:
 
 def test_run_waits_until_nothing_is_broken(status: Status) -> None:
     code, output = status.run(
-        {"m3 host_facts": [None, observation(["etcd", "master", "node", "containerd"])], "m1 cluster_info": [cluster("m3"), cluster()]},
+        {
+            "m3 host_facts": [None, observation(["etcd", "etcd_balancer", "master", "node", "containerd"])],
+            "m1 cluster_info": [cluster("m3"), cluster()],
+        },
         "-e",
         "status_wait=60",
     )
