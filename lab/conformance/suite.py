@@ -56,6 +56,8 @@ def running(build: Build, *, cluster: Cluster, tests: Sequence[str], processes: 
     command = [str(build.program("github.com/onsi/ginkgo/v2/ginkgo")), f"--procs={min(processes, len(tests))}", "--timeout=24h"]
     command += ["--no-color", "--silence-skips", *focus_flags(tests), str(build.suite()), "--"]
     command += [f"--kubeconfig={cluster.kubeconfig}", f"--kubectl-path={cluster.kubectl}", "--provider=skeleton"]
+    # Without it, tests that need two nodes skip themselves.
+    command += [f"--num-nodes={sum(not node.tainted for node in cluster.nodes())}"]
     # Tests miss their deadlines if the hosts take all processor time. Child processes inherit the priority.
     give_priority_of_hosts(os.getpid())
     with log.open("w", encoding="utf-8") as output, tempfile.TemporaryDirectory() as discovery_cache:

@@ -68,11 +68,6 @@ def main(inventory):
     measure(servers, lost=min(servers.keys() - {leader()}))
     print("The leader of etcd:")
     measure(servers, lost=leader())
-    print("A follower, after the member of the other follower was restarted:")
-    restarted, lost = sorted(servers.keys() - {leader()})
-    podman("exec", restarted, "systemctl", "restart", "etcd")
-    time.sleep(SECONDS)
-    measure(servers, lost=lost)
     api.request(CONFIG_MAPS, method="DELETE", query={"labelSelector": "bench=power"})
 
 

@@ -57,7 +57,9 @@ def problem(query: Query) -> str:
 
 
 def _exchange(query: Query, request: bytes) -> bytes:
-    with socket.socket(socket.AF_INET, socket.SOCK_STREAM if query.tcp else socket.SOCK_DGRAM) as connection:
+    with socket.socket(
+        socket.AF_INET6 if ":" in query.address else socket.AF_INET, socket.SOCK_STREAM if query.tcp else socket.SOCK_DGRAM
+    ) as connection:
         connection.settimeout(SECONDS)
         connection.connect((query.address, query.port))
         if not query.tcp:

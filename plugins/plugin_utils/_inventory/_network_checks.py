@@ -14,7 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import NONE, Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import PODS_IPV6, SERVICES_IPV6
 
-EXAMPLES = {PODS_IPV6: "fd00:10:244::/52", SERVICES_IPV6: "fd00:10:96::/112"}
+SUGGESTED = {PODS_IPV6: "fd00:10:244::/52", SERVICES_IPV6: "fd00:10:96::/112"}
 UNICAST = (ipaddress.IPv6Network("2000::/3"), ipaddress.IPv6Network("fc00::/7"))
 SERVICE_PREFIXES = range(64, 125)
 NODE_PREFIX, MOST_NODE_BITS = 64, 16  # of the controller manager
@@ -33,7 +33,7 @@ Findings = Iterator[tuple[str, str]]
 
 def problems(inventory: Inventory) -> Iterator[Problem]:
     """All errors in these settings."""
-    given = {name: inventory.setting(name) for name in EXAMPLES}
+    given = {name: inventory.setting(name) for name in SUGGESTED}
     found = [*_choice(inventory), *_virtual_address(inventory), *(_dual_stack(inventory, given) if any(given.values()) else ())]
     yield from (Problem(place="all hosts", what=what, remedy=remedy) for what, remedy in found)
     networks = {name: parsed for name, text in given.items() if (parsed := ipv6_network(text))}
@@ -74,7 +74,7 @@ def _virtual_address(inventory: Inventory) -> Findings:
 
 def _dual_stack(inventory: Inventory, given: Mapping[str, str]) -> Findings:
     for name, text in given.items():
-        parsed, remedy = ipv6_network(text), f"Set {name} to a network such as {EXAMPLES[name]}"
+        parsed, remedy = ipv6_network(text), f"Set {name} to a network such as {SUGGESTED[name]}"
         if not text:
             yield f"{name} is empty, but dual stack needs IPv6 networks for both pods and Services", remedy
         elif network(text):

@@ -12,6 +12,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import OWN_NETWORK, OWN_PROXY, POLICY_ENGINE
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts, show_name
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addresses import VIRTUAL
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import POLICY
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._system_checks import Finding
 
@@ -80,7 +81,10 @@ def _ipv6(host: Mapping[str, Any], observation: Observation) -> Iterator[Finding
         return
     wanted, is_new = host["address_ipv6"], "kubelet" not in observation["components"]
     if wanted not in found["addresses"]:
-        has = one_line(", ".join(found["addresses"])) or "no global IPv6 address"
+        has = (
+            one_line(", ".join(one for one, interface in found["addresses"].items() if not VIRTUAL.fullmatch(interface)))
+            or "no global IPv6 address"
+        )
         yield Finding(
             f"None of its interfaces has its node_address_ipv6 {wanted}. It has {has}. Correct the variable, or add the address.",
             stops=True,
