@@ -4,6 +4,7 @@ scenario:
   name: policies
   test_sequence:
     - create
+    - side_effect prepare.yml
     - converge
     - idempotence
     - verify tests
