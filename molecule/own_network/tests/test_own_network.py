@@ -131,7 +131,7 @@ def test_deleted_node_registers_again(api, run, kubectl):
 def test_new_cluster_gets_its_network_in_one_run(run, hosts, workload):
     assert_ok(run("reset", "-ereset_confirmed=true"))
     for host in hosts.values():
-        run_command(host, "rm /etc/cni/net.d/05-routed.conflist")
+        run_command(host, "rm /etc/cni/net.d/05-routed.conflist && ip route flush root 10.244.0.0/14")
     assert_ok(run("site", cluster_kube_proxy=False))
     workload.deploy()
     assert_pods_talk(workload)
