@@ -129,6 +129,13 @@ def problems(inventory: Inventory, *, found: Mapping[str, Mapping[str, Any]], gi
                 )
 
 
+def asks_for_iptables(found: Mapping[str, Mapping[str, Any]]) -> bool:
+    """Whether a host has this mode of kube-proxy in the setting of another installer. A new cluster then gets it."""
+    return any(
+        VARIABLES.get(name) == "workers_kube_proxy_mode" and value == "iptables" for own in found.values() for name, value in own.items()
+    )
+
+
 def _is_harmless(inventory: Inventory, host: str, *, name: str, value: Any) -> bool:
     """Whether the cluster is as this setting asks."""
     if name in ("k8s_nodename", "kube_override_hostname"):
@@ -137,7 +144,7 @@ def _is_harmless(inventory: Inventory, host: str, *, name: str, value: Any) -> b
         return any(value in (master, inventory.connection(master), inventory.address(master)) for master in inventory.masters)
     ours = VARIABLES.get(name) or COMMON_VARIABLES.get(name, "")
     if ours == "workers_kube_proxy_mode":
-        return not inventory.is_new and value == ("nftables" if inventory.scale.nftables else "iptables")
+        return str(value) == ("nftables" if inventory.scale.nftables else "iptables")
     default = inventory.defaults.get(ours, inventory.host_defaults.get(ours))
     # A version may start with v, and a domain may end with a dot.
     return str(value).lower().removeprefix("v").removesuffix(".") in (HARMLESS.get(name), str(default)) or default == {"Type": value}

@@ -28,3 +28,15 @@ def test_policies_begin_only_when_the_inventory_asks(tmp_path):
 
     assert f"enforced on m1, {worker}:\n  shop/deny" in cluster.playbook("site", "-ecluster_network_policy=enforce").ok().output
     assert ENGINE in cluster.host(worker).state["components"]
+
+
+def test_settings_of_kubespray_and_ceph_keep_their_meaning(tmp_path):
+    cluster = Cluster(tmp_path, masters=1)
+    cluster.add_workers(1)
+    cluster.variables |= {
+        "kube_proxy_mode": "iptables",
+        "cluster_network": "192.0.2.0/24",
+        "cluster_foreign_variables": ["cluster_network"],
+    }
+    assert "mode: iptables" in str(cluster.playbook("site").ok().calls)
+    assert "flanneld" in cluster.host("m1").state["components"]
