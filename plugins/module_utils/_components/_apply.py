@@ -225,7 +225,7 @@ class ComponentOnHost:
 
     def _why_not_running(self) -> tuple[str, bool]:
         """Why the new process does not run, empty if it does; and whether waiting longer is useless."""
-        unit = _observe.facts_of(self._component, self._digests).unit
+        unit = _observe.unit_of(self._component, self._digests)
         if unit.active != "active":
             restarts = _units.unit_states([self.service])[self.service].restarts
             # A new component may restart while it waits for another one. An explicit start resets systemd's counter.

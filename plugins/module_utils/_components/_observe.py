@@ -117,6 +117,12 @@ def _file_facts(path: str, digests: _files.Digests) -> dict[str, Any] | None:
     return None if state is None else dataclasses.asdict(state)
 
 
+def unit_of(component: _model.Component, digests: _files.Digests) -> _model.Unit:
+    """Only the unit of a component. That is cheap enough for a poll."""
+    state = _units.unit_states([component.service])[component.service]
+    return _unit(state, _file_facts(component.inputs_path, digests), component.inputs_path)
+
+
 def _unit(state: _units.UnitState, inputs: Mapping[str, Any] | None, inputs_path: str) -> _model.Unit:
     running_inputs, started = "", 0.0
     if state.pid:
