@@ -4,15 +4,20 @@ from __future__ import annotations
 
 import contextlib
 import json
+import shutil
 
 import pytest
+import yaml
 
+from lab import paths, platform
+from lab.cloud import Cloud
+from lab.podman import Lab
 from tests.cluster.hosts import run_command, run_parallel, start_times
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.playbook import assert_ok, run_playbook
 from tests.cluster.ssh import pipe_file
 from tests.cluster.wait import wait_until, wait_until_empty
-from tests.cluster.workload import image_name
+from tests.cluster.workload import image_name, is_ready
 
 ENGINE = "kube-network-policies"
 PODS = {"server": ("shop", "w1"), "near": ("shop", "w1"), "far": ("shop", "w2"), "stranger": ("other", "w2")}
@@ -29,11 +34,29 @@ def of(client):
 class Shop:
     """Pods that listen on two ports, and one policy."""
 
-    def __init__(self, api, kubectl, hosts):
+    def __init__(self, api, kubectl, hosts, *, addresses, archive):
         self._api, self._kubectl, self._hosts = api, kubectl, hosts
+        self._addresses, self._archive = addresses, archive
 
     def apply(self, thing):
         self._kubectl("apply", "--validate=false", "--filename=-", stdin=json.dumps(thing))
+
+    def deploy(self, nodes):
+        """Import the image on these nodes, and create the pods that are missing."""
+        command = "ctr --namespace=k8s.io images import --local -"
+        run_parallel(lambda name: pipe_file(self._addresses[name], file=self._archive, command=command), nodes)
+        container = {
+            "name": "porter",
+            "image": image_name(self._archive),
+            "args": ["porter"],
+            "env": [{"name": f"SERVE_PORT_{port}", "value": "hello"} for port in (8080, 8081)],
+            "ports": [{"name": "web", "containerPort": 8080}],
+        }
+        for name, (namespace, node) in PODS.items():
+            self.apply({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}})
+            self._kubectl("wait", "--for=create", f"--namespace={namespace}", "serviceaccount/default")
+            metadata = {"name": name, "namespace": namespace, "labels": {"app": name}}
+            self.apply({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": {"nodeName": node, "containers": [container]}})
 
     def set_policy(self, spec):
         metadata = {"name": "rules", "namespace": "shop"}
@@ -65,22 +88,8 @@ class Shop:
 
 @pytest.fixture(scope="module")
 def shop(api, kubectl, hosts, addresses, find_program):
-    archive, found = find_program("agnhost", "agnhost.tar"), Shop(api, kubectl, hosts)
-    run_parallel(
-        lambda name: pipe_file(addresses[name], file=archive, command="ctr --namespace=k8s.io images import --local -"), ["w1", "w2"]
-    )
-    container = {
-        "name": "porter",
-        "image": image_name(archive),
-        "args": ["porter"],
-        "env": [{"name": f"SERVE_PORT_{port}", "value": "hello"} for port in (8080, 8081)],
-        "ports": [{"name": "web", "containerPort": 8080}],
-    }
-    for name, (namespace, node) in PODS.items():
-        found.apply({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}})
-        wait_until("its service account", lambda: api.get(f"/api/v1/namespaces/{namespace}/serviceaccounts/default"), within=30)  # noqa: B023
-        metadata = {"name": name, "namespace": namespace, "labels": {"app": name}}
-        found.apply({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": {"nodeName": node, "containers": [container]}})
+    found = Shop(api, kubectl, hosts, addresses=addresses, archive=find_program("agnhost", "agnhost.tar"))
+    found.deploy(["w1", "w2"])
     found.assert_open(PATHS, within=300)
     yield found
     kubectl("delete", "namespace", "shop", "other", "--wait=false")
@@ -170,3 +179,25 @@ def test_running_cluster_gets_an_engine_that_fails_open(shop, hosts, inventory):
     shop.assert_open(of("far"))
     with engine_down(hosts["w1"], kill=True):
         shop.assert_open(PATHS)
+
+
+def test_machine_of_a_pool_enforces_them(shop, api, kubectl, hosts, addresses, inventory, tmp_path):
+    """w2 leaves the inventory, and joins again with the user data."""
+    kubectl("delete", "pods", "--all-namespaces", "--selector=app in (far,stranger)")
+    assert_ok(run_playbook("remove", "-eremove_hosts=w2", inventory=inventory))
+    smaller = shutil.copytree(inventory, tmp_path / "inventory")
+    groups = yaml.safe_load((smaller / "hosts.yml").read_text())
+    del groups["workers"]["hosts"]["w2"]
+    (smaller / "hosts.yml").write_text(yaml.safe_dump(groups))
+    with Cloud(Lab(cache=paths.cache(), architecture=platform.architecture()), inventory=inventory).served() as cloud:
+        pool = {"names": "w2*", "network": "192.168.77.0/24", "maximum": 1, "architectures": [platform.architecture()]}
+        settings = json.dumps({"artifacts_mirror": cloud.mirror, "cluster_pools": {"web": pool}})
+        for playbook in ("site", "user_data"):
+            assert_ok(run_playbook(playbook, "-e", settings, inventory=smaller))
+        pipe_file(addresses["w2"], file=smaller / "user_data/web.script.txt", command="sh")
+        wait_until("a ready node of the pool", lambda: is_ready(api.get("/api/v1/nodes/w2")), within=600)
+    shop.deploy(["w2"])
+    shop.assert_open(of("far"), within=300)
+    shop.set_policy({"podSelector": {"matchLabels": {"app": "far"}}, "policyTypes": ["Egress"]})
+    shop.assert_open(PATHS - of("far"))
+    assert 'verdict="drop"' in run_command(hosts["w2"], "curl -sS http://127.0.0.1:9080/metrics")
