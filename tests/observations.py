@@ -19,7 +19,9 @@ EXPECTS = {
     "abilities": {},
 }
 NETWORK = {
+    "plugin": "flannel",
     "is_own": False,
+    "pki_kinds": ["kube_proxy", "flannel_kubernetes"],
     "node_kinds": [],
     "policy": "auto",
     "pods": ["10.244.0.0/16"],

@@ -86,7 +86,7 @@
 - name: Change the etcd for Events
   import_playbook: etcd_events.yml
 
-- name: Store the network of flannel in etcd
+- name: Store the pod network in etcd
   hosts: "{{ lookup('quorate.kubernetes.plan', 'changes.store_network') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -94,7 +94,7 @@
   tasks:
     - name: Store the network
       ansible.builtin.include_role:
-        name: quorate.kubernetes.flannel
+        name: "quorate.kubernetes.{{ cluster_topology.network.plugin }}"
         tasks_from: network
       # The keys belong to the cluster, so any member may write them.
       run_once: true

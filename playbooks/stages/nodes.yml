@@ -10,20 +10,20 @@
         name: quorate.kubernetes.workers
         tasks_from: preflight
 
-- name: Create the users of flannel in etcd, if the limit of the run leaves out all members
+- name: Create the users of the pod network in etcd, if the limit of the run leaves out all members
   # Otherwise the stage etcd has created them.
   hosts: "{{ [] if lookup('quorate.kubernetes.plan', 'changes.store_network') else lookup('quorate.kubernetes.plan', 'changes.change_nodes') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Create the users of flannel
+    - name: Create the users of the pod network
       ansible.builtin.include_role:
-        name: quorate.kubernetes.flannel
+        name: "quorate.kubernetes.{{ cluster_topology.network.plugin }}"
         tasks_from: network
         apply:
           delegate_to: "{{ cluster_topology.etcd | first }}"  # a member has the key that it takes
-      when: cluster_topology.flannel_store == 'etcd'
+      when: cluster_topology.network.store == 'etcd'
       # One call creates the users of all nodes.
       run_once: true
 

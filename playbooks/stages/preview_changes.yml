@@ -192,9 +192,9 @@
   check_mode: true
   diff: false
   tasks:
-    - name: Compare the network of flannel
+    - name: Compare the pod network
       ansible.builtin.include_role:
-        name: quorate.kubernetes.flannel
+        name: "quorate.kubernetes.{{ cluster_topology.network.plugin }}"
         tasks_from: network
       # The keys belong to the cluster.
       run_once: true

@@ -8,11 +8,16 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel, _pod_network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import by_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _groups, _observation, _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness, _identity, _network_findings, _system_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _fitness,
+    _identity,
+    _network,
+    _network_findings,
+    _system_checks,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._system_checks import Finding
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
 
@@ -37,19 +42,21 @@ def _findings(
     topology: Mapping[str, Any], name: str, observation: Mapping[str, Any], *, network: Mapping[str, Any], restores: bool
 ) -> list[Finding]:
     host, contents = topology["hosts"][name], observation.get("contents") or {}
-    # A damaged file cannot be compared. It is replaced.
-    present = _flannel.parse((contents.get(_pod_network.NODE_SETTINGS) or "").encode(), ignore_damaged=True)
-    fixed = topology["fixed_settings"]
+    fixed, plugin = topology["fixed_settings"], _network.PLUGINS[topology["network"]["plugin"]]
+    changes = plugin.change_problems(network, contents)
     if topology.get("is_new"):
         # If a host belongs to a cluster, the CAs are lost, and the pod network with them. The module authorities reports that.
-        fixed, present = {name: value for name, value in fixed.items() if name != "cluster_pod_network"}, None
+        fixed, changes = {name: value for name, value in fixed.items() if name != "cluster_pod_network"}, ()
     errors = [
         *_identity.problems(host, observation, restores=restores),
         *_fitness.problems(observation, kinds=host["kinds"], **host["requirements"]),
         *_fitness.setting_problems(fixed, recorded=contents.get(SETTINGS) or ""),
-        *(_flannel.change_problems(network, present) if present else ()),
+        *changes,
     ]
-    return [*(Finding(text, stops=True) for text in errors), *_system_checks.findings(host, observation, api=topology["api"])]
+    return [
+        *(Finding(text, stops=True) for text in errors),
+        *_system_checks.findings(host, observation, api=topology["api"], plugin=plugin),
+    ]
 
 
 def lines(findings: Mapping[Finding, list[str]], *, stops: bool) -> list[str]:

@@ -99,7 +99,11 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
         topology=topology,
         hosts={
             name: _status_model.host(
-                one.get("status_host"), login=login(name, one), wanted=topology["hosts"][name], programs=topology["binaries"].values()
+                one.get("status_host"),
+                login=login(name, one),
+                wanted=topology["hosts"][name],
+                plugin=topology["network"]["plugin"],
+                programs=topology["binaries"].values(),
             )
             for name, one in variables.items()
         },

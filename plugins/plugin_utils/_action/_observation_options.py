@@ -12,14 +12,14 @@ import os
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import VIRTUAL_ADDRESS_PACKAGES
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import PLUGINS, VIRTUAL_ADDRESS_PACKAGES
 
 COMMANDS = ("conntrack", "haproxy", "ipset", "iptables", "mount", "nft", "openssl")
 CONTENTS = (
     "/etc/etcd/bootstrap.env",
     "/etc/kubernetes/cluster.json",
     "/etc/kubernetes/kube-apiserver/authorization.yaml",
-    "/etc/kubernetes/flanneld/net-conf.json",
+    *(path for plugin in PLUGINS.values() for path in plugin.contents),
     "/etc/kubernetes/pool-approver/pools.json",
     "/etc/firewalld/zones/trusted.xml",
     "/etc/ufw/user.rules",

@@ -13,11 +13,11 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _expressions, _setting_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _pool_checks, _variables
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network, _pool_checks, _variables
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 
-OF_MACHINES = re.compile(r"(artifacts|container_runtime|flannel|load_balancer|log_shipper|node|workers)_\w+")
+OF_MACHINES = re.compile(rf"(artifacts|container_runtime|load_balancer|log_shipper|node|workers|{'|'.join(_network.PLUGINS)})_\w+")
 
 NOT_FOR_POOLS = {
     **dict.fromkeys(("node_labels", "node_zone", "node_region"), "Use labels of the pool"),
@@ -27,7 +27,7 @@ NOT_FOR_POOLS = {
     "node_ignores_network_policy": "Use an image whose kernel can enforce policies",
     "node_metrics": "Run a DaemonSet for the metrics of its machines",
     "node_firewall_networks": "Open the firewall in the image of its machines",
-    **dict.fromkeys(("flannel_store", "flannel_backend", "flannel_network"), "Set it in group_vars/all.yml, for all nodes"),
+    **{name: "Set it in group_vars/all.yml, for all nodes" for plugin in _network.PLUGINS.values() for name in plugin.common},
     **dict.fromkeys(("workers_batch", "workers_drain", "workers_drain_timeout"), "Set it in group_vars/all.yml, for all nodes"),
 }
 

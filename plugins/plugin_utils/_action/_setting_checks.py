@@ -13,9 +13,9 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan as _artifacts_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _container_runtime
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variables import Declared
 
 TEMPLATE = "_template"
@@ -24,8 +24,6 @@ HOOKS = "cluster_hooks"
 ARTIFACTS = ("artifacts_source", "artifacts_mirror", "artifacts_directory", "artifacts_delivery")
 RESOURCE = re.compile(r"[a-z][a-z0-9]*(\.[a-z0-9.-]+)?|\*\.([a-z0-9.-]+|\*)?")  # RESOURCE, RESOURCE.GROUP, *.GROUP, *. and *.*
 ENCRYPTION_FLAG = "encryption-provider-config"
-FLANNEL = ("flannel_backend", "flannel_network", "flannel_store")
-FLANNEL_FLAGS = ("flannel_flags", "flannel_store")
 RUNTIME = ("container_runtime_name", "container_runtime_registries", "container_runtime_proxy", "container_runtime_classes")
 IMAGE_IMPORTS = "container_runtime_images_unit_template"
 
@@ -68,18 +66,8 @@ def problems(
     yield from _template_problems(settings, has_template)
     yield from _hook_problems(settings, tasks_problem)
     yield from _unit_problems(settings)
-    for host, values in settings.together(FLANNEL):
-        found = _flannel.problems(
-            backend=values["flannel_backend"],
-            further=values["flannel_network"],
-            pods=pods,
-            leases=values["flannel_store"] == "etcd",
-        )
-        yield from (Problem(what=what, remedy=remedy, hosts=(host,)) for what, remedy in found)
-    for host, values in settings.together(FLANNEL_FLAGS):
-        if values["flannel_store"] == "etcd":
-            found = _flannel.flag_problems(values["flannel_flags"])
-            yield from (Problem(what=what, remedy=remedy, hosts=(host,)) for what, remedy in found)
+    for plugin in _network.PLUGINS.values():
+        yield from plugin.value_problems(settings.together, pods=pods)
     for host, values in settings.together(RUNTIME):
         name, registries, proxy, classes = values.values()
         found = _container_runtime.problems(

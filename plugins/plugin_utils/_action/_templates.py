@@ -57,8 +57,9 @@ class Templates:
         """Render a template with the variables of the task."""
         path = self._path(name)
         known = self._variables.get("ansible_search_path") or []
-        # The search path ends with "/", so that a template can include another one by its absolute path. The template of CoreDNS does that.
-        folders = [os.path.dirname(path), *(place for folder in known for place in (os.path.join(folder, "templates"), folder)), "/"]
+        # A template can also include another one as ROLE/templates/NAME, or by its absolute path.
+        folders = [os.path.dirname(path), *(place for folder in known for place in (os.path.join(folder, "templates"), folder))]
+        folders += [str(ROLES), "/"]
         variables = {**_about(name, path), **self._variables}
         templar = _ansible.templar_with(self._action._templar, searchpath=folders, available_variables=variables)
         content = Path(self._action._loader.get_real_file(path)).read_text(encoding="utf-8")

@@ -13,7 +13,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import network, node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.module_utils._settings import merge
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _label_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _label_checks, _network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import KUBERNETES, Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._unit_arguments import scalar
 
@@ -59,7 +59,7 @@ SECONDS = {"h": 3600, "m": 60, "s": 1, "ms": 0.001}
 def problems(inventory: Inventory) -> Iterator[Problem]:
     """Settings with which a component would not start, or would not be part of the cluster."""
     masters, members = set(inventory.masters), {*inventory.etcd, *inventory.etcd_spares}
-    nodes = set(inventory.nodes)
+    nodes, plugin = set(inventory.nodes), _network.plugin_of(inventory)
     for host in inventory.hosts:
         own = _Host(inventory, host)
         roles = ("cluster_", *(["masters_"] if host in masters else []), *(["etcd_"] if host in members else []))
@@ -67,7 +67,7 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
         if host in masters:
             found += [*_dashes(own, API_SERVER, CONTROLLERS, SCHEDULER), *_api_server(own), *_authentication(own), *_controllers(own)]
         if host in nodes:
-            found += [*_dashes(own, KUBELET, PROXY, "flannel_flags"), *_node(own)]
+            found += [*_dashes(own, KUBELET, PROXY, *plugin.flags), *_node(own)]
         yield from (Problem(hosts=(host,), what=what, remedy=remedy) for what, remedy in found)
 
 
@@ -222,12 +222,15 @@ def _api_server(host: _Host) -> Findings:
 
 def _controllers(host: _Host) -> Findings:
     flags = host.flags(CONTROLLERS)
-    if host.inventory.flannel_store == KUBERNETES:
+    if _network.plugin_of(host.inventory).store(host.inventory) == KUBERNETES:
         given, pods = _ipv4(flags.get("cluster-cidr", "")), network(host.value("cluster_pod_network"))
         if given and pods and not given.subnet_of(pods):
             yield _differs(host, CONTROLLERS, "cluster-cidr", setting="cluster_pod_network")
         if flags.get("allocate-node-cidrs") == "false" and "cloud-provider" not in flags:
-            yield f"allocate-node-cidrs in {CONTROLLERS} is false, but flannel needs the subnet of each node", "Remove the flag"
+            yield (
+                f"allocate-node-cidrs in {CONTROLLERS} is false, but {host.value('cluster_network')} needs the subnet of each node",
+                "Remove the flag",
+            )
     for variable in (CONTROLLERS, SCHEDULER):
         flags = host.flags(variable)
         yield from _unreachable(variable, port=flags.get("secure-port"), usual=HEALTH_PORTS[variable], address=flags.get("bind-address"))

@@ -18,7 +18,7 @@ GROUPS = ("masters", "workers", "etcd", "etcd_spares")
 # Groups that the playbook remove creates: hosts to remove completely, and hosts to remove only from etcd.
 LEAVING, LEAVING_ETCD = "leaving", "leaving_etcd"
 
-KUBERNETES = "kubernetes"  # the default store of flannel; the other one is etcd
+KUBERNETES = "kubernetes"  # the default store of the subnets of nodes; the other one is etcd
 NONE = "none"
 
 
@@ -76,13 +76,6 @@ class Inventory:
     @functools.cached_property
     def nodes(self) -> list[str]:
         return sorted({*self.masters, *self.workers})
-
-    @functools.cached_property
-    def flannel_store(self) -> str:
-        """Empty without flannel."""
-        if self.nodes and self.of(self.nodes[0], "cluster_network", "") == NONE:
-            return ""
-        return str(self.option(self.nodes[0], "flannel_store") or KUBERNETES) if self.nodes else KUBERNETES
 
     @functools.cached_property
     def named_members(self) -> list[str]:

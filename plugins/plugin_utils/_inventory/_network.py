@@ -12,8 +12,9 @@ from collections.abc import Mapping
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_FOLDER
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _pod_network
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._flannel_plugin import Flannel
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import NONE, Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import Plugin
 
 PODS_IPV6, SERVICES_IPV6 = "cluster_pod_network_ipv6", "cluster_service_network_ipv6"
 POLICY = "network_policy"
@@ -26,16 +27,8 @@ VIRTUAL_ADDRESS_PACKAGES = {"ip": "iproute2", "keepalived": "keepalived"}
 UNRECORDED = {"cluster_network": "flannel", PODS_IPV6: "", SERVICES_IPV6: ""}
 """Settings that cannot change. Hosts record them only if they have another value than this."""
 
-
-@dataclasses.dataclass(frozen=True)
-class Plugin:
-    """A value of cluster_network: its packages with plugins of CNI, and the file that shows that it works on a node."""
-
-    packages: tuple[str, ...] = ()
-    ready_path: str = ""
-
-
-PLUGINS = {"flannel": Plugin(("flannel_cni",), _pod_network.SUBNET_FILE), NONE: Plugin()}
+PLUGINS = {"flannel": Flannel(), NONE: Plugin()}
+"""The values of cluster_network. Each but C(none) has a role of its name."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -45,6 +38,9 @@ class Network:
     Attributes:
         plugin: the variable cluster_network.
         is_own: whether the user brings the CNI.
+        store: who assigns the subnets of nodes, kubernetes or etcd. Empty for a CNI of the user.
+        components: the units of the pod network and of its policies.
+        pki_kinds: the rows that nodes get from the tables of certificates and CA bundles, besides those of their kinds.
         cni_directories: where container runtimes look for plugins. Old ones of add-ons must not replace ours, so their folder is last.
         ready_path: the default of workers_network_ready_path.
         pods: the network of each address family, IPv4 first. Likewise C(services), and the addresses in C(dns).
@@ -56,6 +52,9 @@ class Network:
 
     plugin: str
     is_own: bool
+    store: str
+    components: tuple[str, ...]
+    pki_kinds: tuple[str, ...]
     cni_directories: tuple[str, ...]
     ready_path: str
     pods: tuple[str, ...]
@@ -65,6 +64,10 @@ class Network:
     policy: str
     policy_fails_open: bool
     node_kinds: tuple[str, ...]
+
+
+def plugin_of(inventory: Inventory) -> Plugin:
+    return PLUGINS[inventory.setting("cluster_network")]
 
 
 def network(inventory: Inventory, *, binaries: Mapping[str, str]) -> Network:
@@ -79,9 +82,13 @@ def network(inventory: Inventory, *, binaries: Mapping[str, str]) -> Network:
         _component_table.OWN_PROXY: not inventory.setting("cluster_kube_proxy"),
         POLICY: policy == "enforce" or (policy == "auto" and inventory.scale.policies and plugin != NONE),
     }
+    store = PLUGINS[plugin].store(inventory)
     return Network(
         plugin=plugin,
         is_own=plugin == NONE,
+        store=store,
+        components=(*_component_table.of_role(plugin), *[_component_table.POLICY_ENGINE] * kinds[POLICY]),
+        pki_kinds=(*["kube_proxy"] * (not kinds[_component_table.OWN_PROXY]), *[f"{plugin}_{store}"] * bool(store)),
         cni_directories=(*(binaries[name] for name in ("cni_plugins", *PLUGINS[plugin].packages)), CNI_FOLDER),
         ready_path=PLUGINS[plugin].ready_path,
         pods=tuple(map(str, pods)),
@@ -94,9 +101,9 @@ def network(inventory: Inventory, *, binaries: Mapping[str, str]) -> Network:
     )
 
 
-def fixed_settings(chosen: Network) -> dict[str, str]:
+def fixed_settings(inventory: Inventory, chosen: Network) -> dict[str, str]:
     values = {"cluster_network": chosen.plugin, PODS_IPV6: "".join(chosen.pods[1:]), SERVICES_IPV6: "".join(chosen.services[1:])}
-    return {name: value for name, value in values.items() if value != UNRECORDED[name]}
+    return {name: value for name, value in values.items() if value != UNRECORDED[name]} | PLUGINS[chosen.plugin].fixed_settings(inventory)
 
 
 def kinds(inventory: Inventory, node: str, chosen: Network) -> list[str]:

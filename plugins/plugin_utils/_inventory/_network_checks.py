@@ -12,13 +12,13 @@ from collections.abc import Iterator, Mapping
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import address, address_problem, ipv6_address, ipv6_network, network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import NONE, Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import PODS_IPV6, SERVICES_IPV6
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import PODS_IPV6, SERVICES_IPV6, plugin_of
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import Findings
 
 SUGGESTED = {PODS_IPV6: "fd00:10:244::/52", SERVICES_IPV6: "fd00:10:96::/112"}
 UNICAST = (ipaddress.IPv6Network("2000::/3"), ipaddress.IPv6Network("fc00::/7"))
 SERVICE_PREFIXES = range(64, 125)
 NODE_PREFIX, MOST_NODE_BITS = 64, 16  # of the controller manager
-DUAL_STACK_BACKENDS = ("host-gw", "vxlan", "wireguard")
 CONTROLLERS, VIRTUAL = "masters_controller_manager_flags", "cluster_api_virtual_address"
 
 FLAGS_WITH_BOTH_FAMILIES = {
@@ -27,19 +27,23 @@ FLAGS_WITH_BOTH_FAMILIES = {
     "workers_kubelet_flags": ("node-ip",),
 }
 
-Findings = Iterator[tuple[str, str]]
-"""What is wrong, and the remedy."""
-
 
 def problems(inventory: Inventory) -> Iterator[Problem]:
     """All errors in these settings."""
     given = {name: inventory.setting(name) for name in SUGGESTED}
-    found = [*_choice(inventory), *_virtual_address(inventory), *(_dual_stack(inventory, given) if any(given.values()) else ())]
+    plugin = plugin_of(inventory)
+    found = [
+        *_choice(inventory),
+        *plugin.cluster_problems(inventory),
+        *_virtual_address(inventory),
+        *(_dual_stack(inventory, given) if any(given.values()) else ()),
+    ]
     yield from (Problem(place="all hosts", what=what, remedy=remedy) for what, remedy in found)
     networks = {name: parsed for name, text in given.items() if (parsed := ipv6_network(text))}
     owners: dict[ipaddress.IPv6Address, str] = {}
     for node in inventory.nodes if networks else ():
         found = [*_node_address(inventory, node, networks=networks, owners=owners), *_node_settings(inventory, node)]
+        found += plugin.dual_stack_problems(inventory, node)
         yield from (Problem(hosts=(node,), what=what, remedy=remedy) for what, remedy in found)
 
 
@@ -139,10 +143,3 @@ def _node_settings(inventory: Inventory, node: str) -> Findings:
                 yield f"{name} in {variable} lacks IPv6, but the cluster is dual-stack", "Remove the flag"
     if inventory.of(node, CONTROLLERS, {}).get("node-cidr-mask-size"):
         yield f"{CONTROLLERS} has node-cidr-mask-size, which Kubernetes refuses with dual stack", "Rename it to node-cidr-mask-size-ipv4"
-    if not inventory.flannel_store:
-        return
-    further = inventory.of(node, "flannel_network", {})
-    if (backend := inventory.of(node, "flannel_backend", {}).get("Type", "vxlan")) not in DUAL_STACK_BACKENDS:
-        yield f"the backend {show(backend)} of flannel has no IPv6", f"Set flannel_backend to one of {', '.join(DUAL_STACK_BACKENDS)}"
-    for key in sorted(further.keys() & {"EnableIPv4", "EnableIPv6", "IPv6Network"}):
-        yield f"flannel_network has {key}, which follows from {PODS_IPV6}", f"Take {key} out of flannel_network"

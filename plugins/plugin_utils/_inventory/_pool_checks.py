@@ -14,7 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._pla
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import is_label, network, node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import Pool
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _label_checks, _variables
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _label_checks, _network, _variables
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
 VARIABLE = "cluster_pools"
@@ -89,8 +89,7 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
 
 
 def _problems(pool: Pool, inventory: Inventory) -> Iterator[tuple[str, str]]:
-    if inventory.flannel_store == "etcd":
-        yield "flannel_store is etcd, but the nodes of pools get no certificate for etcd", "Use pools in a cluster with the default store"
+    yield from _network.plugin_of(inventory).pool_problems(inventory)
     if not NAMES.fullmatch(pool.names):
         yield f"names is {show(pool.names)}, but lower-case letters, digits, dots, dashes and * are needed, such as web-*", ""
     elif matching := [host for host in inventory.hosts if pool.has_name(node_name(host))]:

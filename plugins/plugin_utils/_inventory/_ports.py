@@ -19,7 +19,6 @@ EVENTS_CLIENT, EVENTS_PEER = 2382, 2383
 
 MOVABLE = {
     2381: ("etcd_flags", "listen-metrics-urls"),
-    8472: ("flannel_backend", "Port"),
     10249: ("workers_kube_proxy_config", "metricsBindAddress"),
     10250: ("workers_kubelet_config", "port"),
 }

@@ -23,8 +23,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _flags as _etcd_flags
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _pool_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network, _pool_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import KUBERNETES, Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import Subnets
 
 SMALLEST_SERVICE_NETWORK = 16
 LARGEST_SERVICE_NETWORK = 1 << 20  # API servers refuse a larger one
@@ -37,7 +38,6 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     yield from _version_problems(inventory)
     yield from _network_problems(inventory)
     yield from _firewall_problems(inventory)
-    yield from _flannel_problems(inventory)
     yield from _api_problems(inventory)
     yield from _log_problems(inventory)
     yield from _events_problems(inventory)
@@ -162,18 +162,13 @@ def _network_problems(inventory: Inventory) -> Iterator[Problem]:
         yield _problem("cluster_service_network", reason=f"{services} is too large: API servers take a /12 at most")
     pods = found.get("cluster_pod_network")
     if subnets := _subnets(inventory):
-        nodes, (room, prefix) = len(inventory.nodes) + _pool_checks.maximum(inventory), subnets
-        smaller = (
-            "node-cidr-mask-size in masters_controller_manager_flags"
-            if inventory.flannel_store == KUBERNETES
-            else "SubnetLen in flannel_network"
-        )
-        if nodes > room:
+        nodes = len(inventory.nodes) + _pool_checks.maximum(inventory)
+        if nodes > subnets.room:
             yield _problem(
                 "cluster_pod_network",
-                reason=f"{pods} has room for {room} nodes, each of which gets a /{prefix} of it, but there are {nodes}"
+                reason=f"{pods} has room for {subnets.room} nodes, each of which gets a /{subnets.prefix} of it, but there are {nodes}"
                 + (" with the maximum of all pools" if nodes > len(inventory.nodes) else ""),
-                remedy=f"Choose a larger network, or smaller shares with {smaller}",
+                remedy=f"Choose a larger network, or smaller shares with {subnets.setting}",
             )
     if len(found) == 2 and found["cluster_pod_network"].overlaps(found["cluster_service_network"]):
         yield _problem(
@@ -207,36 +202,23 @@ def _firewall_problems(inventory: Inventory) -> Iterator[Problem]:
             )
 
 
-def _flannel_problems(inventory: Inventory) -> Iterator[Problem]:
-    stores = {host: str(inventory.option(host, "flannel_store")) for host in inventory.nodes}
-    if len(set(stores.values())) > 1:
-        shown = "; ".join(f"{show_hosts(host for host in stores if stores[host] == one)}: {one}" for one in sorted(set(stores.values())))
-        yield _problem("flannel_store", reason=f"is not the same for all nodes ({shown}), so they would not reach each other's pods")
-
-
-def _subnets(inventory: Inventory) -> tuple[int, int] | None:
-    """How many subnets the pod network has for nodes, and their prefix. None if the settings do not tell."""
-    pods = network(inventory.setting("cluster_pod_network"))
-    # A CNI of the user may assign addresses by itself.
-    if pods is None or not inventory.masters or not inventory.flannel_store:
+def _subnets(inventory: Inventory) -> Subnets | None:
+    """None if the settings do not tell."""
+    pods, plugin = network(inventory.setting("cluster_pod_network")), _network.plugin_of(inventory)
+    if pods is None or not inventory.masters:
         return None
-    if inventory.flannel_store == KUBERNETES:
-        flags = inventory.of(inventory.masters[0], "masters_controller_manager_flags", {})
-        prefix, unused = flags.get("node-cidr-mask-size-ipv4") or flags.get("node-cidr-mask-size") or NODE_PREFIX, 0
-    else:
-        given = inventory.of(inventory.nodes[0], "flannel_network", {})
-        if "SubnetMin" in given or "SubnetMax" in given:
-            return None
-        # flannel leaves the first subnet out.
-        prefix, unused = given.get("SubnetLen") or max(NODE_PREFIX, pods.prefixlen + 2), 1
-    if not re.fullmatch(r"[12]?[0-9]|30", str(prefix)) or (unused and int(prefix) < pods.prefixlen + 2):
+    if plugin.store(inventory) != KUBERNETES:
+        return plugin.subnets(inventory, pods)
+    flags = inventory.of(inventory.masters[0], "masters_controller_manager_flags", {})
+    prefix = flags.get("node-cidr-mask-size-ipv4") or flags.get("node-cidr-mask-size") or NODE_PREFIX
+    if not re.fullmatch(r"[12]?[0-9]|30", str(prefix)):
         return None
-    return 2 ** max(0, int(prefix) - pods.prefixlen) - unused, int(prefix)
+    return Subnets(2 ** max(0, int(prefix) - pods.prefixlen), int(prefix), "node-cidr-mask-size in masters_controller_manager_flags")
 
 
 def room_for_nodes(inventory: Inventory) -> int:
     """For how many nodes the pod network has a subnet. 0 if the settings do not tell."""
-    return (_subnets(inventory) or (0, 0))[0]
+    return subnets.room if (subnets := _subnets(inventory)) else 0
 
 
 def _api_problems(inventory: Inventory) -> Iterator[Problem]:

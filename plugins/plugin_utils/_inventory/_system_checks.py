@@ -9,18 +9,13 @@ Most findings are errors on a new host, and warnings on a host that runs already
 from __future__ import annotations
 
 import dataclasses
-import posixpath
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import OWN_NETWORK
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, printable
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _fitness, _identity, _ports
-
-OWN_CNI = "10-flannel.conflist"
-CNI_OF_ADDONS = ("flannel", "multus", "multus-shim")
-"""Plugins that give pods the addresses of flannel."""
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import Plugin
 
 OLDEST_GLIBC = (2, 34)
 """The official containerd is linked against it."""
@@ -46,7 +41,7 @@ class Finding:
     stops: bool
 
 
-def findings(host: Host, observation: Observation, *, api: Mapping[str, Any]) -> list[Finding]:
+def findings(host: Host, observation: Observation, *, api: Mapping[str, Any], plugin: Plugin) -> list[Finding]:
     """All findings about a host of the topology."""
     new_node = "kubelet" not in observation["components"]
     found = [
@@ -54,15 +49,21 @@ def findings(host: Host, observation: Observation, *, api: Mapping[str, Any]) ->
         *(Finding(text, stops=True) for text in _taken_ports(host, observation, api=api)),
         *_firewall(host, observation),
         *_folders(host, observation),
-        *(Finding(text, stops=new_node) for text in (_node_problems(host, observation["system"]) if "node" in host["kinds"] else ())),
+        *(
+            Finding(text, stops=new_node)
+            for text in (_node_problems(host, observation["system"], plugin) if "node" in host["kinds"] else ())
+        ),
         *(_glibc(host, observation["system"]) if "containerd" in host["kinds"] and "containerd" not in observation["components"] else ()),
     ]
     return [Finding(printable(one.text), one.stops) for one in found]
 
 
-def obstacles(host: Host, observation: Observation) -> list[str]:
+def obstacles(host: Host, observation: Observation, *, plugin: Plugin) -> list[str]:
     """What keeps the pods of a running node from working."""
-    return [printable(text) for text in (*(one.text for one in _address(host, observation)), *_node_problems(host, observation["system"]))]
+    return [
+        printable(text)
+        for text in (*(one.text for one in _address(host, observation)), *_node_problems(host, observation["system"], plugin))
+    ]
 
 
 def member_problems(host: Host, observation: Observation) -> list[str]:
@@ -87,7 +88,7 @@ def _taken_ports(host: Host, observation: Observation, *, api: Mapping[str, Any]
     ports = _ports.taken(
         _ports.of_host(host, api), observation["system"]["listeners"], started=started.union(observation["unmanaged_services"])
     )
-    # The kernel keeps the port of a tunnel while flanneld is stopped.
+    # The kernel keeps the port of a tunnel while its program is stopped.
     for port in {one.number: one for one in ports if one.protocol == "tcp" or one.component not in components}.values():
         yield (
             f"Its {'UDP ' * (port.protocol == 'udp')}port {port.number} is in use, but {port.component} needs it. "
@@ -144,22 +145,15 @@ def _folder_problem(folder: Mapping[str, Any], *, programs: bool, data: bool, us
     return next((text for applies, text in problems if applies), "")
 
 
-def _node_problems(host: Host, system: Mapping[str, Any]) -> Iterator[str]:
+def _node_problems(host: Host, system: Mapping[str, Any], plugin: Plugin) -> Iterator[str]:
     resolver, cni = system["resolver"], system["cni"]
     if resolver["loopback"] and not host["expects"]["own_resolver"]:
         yield (
             f"Its {resolver['path']} has the name server {resolver['loopback']}, which pods such as CoreDNS cannot reach. Write a file in the format of "
             "resolv.conf with servers that they can reach, and set resolvConf in workers_kubelet_config to its path."
         )
-    if (
-        cni
-        and OWN_NETWORK not in host["kinds"]
-        and posixpath.basename(cni["path"]) < OWN_CNI
-        and not set(cni["types"]) & set(CNI_OF_ADDONS)
-    ):
-        yield (
-            f"Its pods would use {cni['path']} of another network instead of flannel, because it is the first by name. Move that file out of its folder."
-        )
+    if cni:
+        yield from plugin.cni_problems(cni)
     for name, reason in system["unloadable_modules"].items():
         yield f"It cannot load the kernel module {name} (node_modules): {MODULE_REMEDIES.get(reason, MODULE_REMEDIES['absent'])}."
 

@@ -194,7 +194,6 @@ def topology(inventory: Inventory) -> Topology:
     versions = _version.packages(_version.parse(inventory.setting("cluster_version")), inventory.setting("cluster_versions"))
     directory = inventory.setting("cluster_binaries_directory")
     masters, etcd = inventory.masters, inventory.etcd
-    store = inventory.flannel_store
     unused_spares = set(inventory.etcd_spares).difference(masters, inventory.workers, etcd)
     chosen = inventory.setting("cluster_size")
     scale = _scale.grown(inventory.scale, nodes=len(inventory.nodes), in_pools=_pool_checks.maximum(inventory), chosen=chosen)
@@ -215,14 +214,13 @@ def topology(inventory: Inventory) -> Topology:
         binaries=binaries,
         images={name: image.references(versions[name]) for name, image in _version.IMAGES.items()},
         components=tuple(component.name for component in _component_table.components()),
-        flannel_store=store,
+        flannel_store=network.store,
         fixed_settings={
             "cluster_domain": inventory.setting("cluster_domain"),
             "cluster_pod_network": inventory.setting("cluster_pod_network"),
             "cluster_service_network": str(services),
-            **({"flannel_store": store} if store else {}),
-            **_network.fixed_settings(network),
-            **_prefixes(inventory, store=store),
+            **_network.fixed_settings(inventory, network),
+            "etcd-prefix in masters_api_server_flags": _etcd_prefix(inventory),
         },
         has_cloud_provider=inventory.setting("cluster_cloud_provider") == "external",
         hooks={name: path for name, path in inventory.setting("cluster_hooks").items() if path},
@@ -261,11 +259,10 @@ def _separates_events(inventory: Inventory, by_size: Mapping[str, Any]) -> bool:
     return chosen == "separate"
 
 
-def _prefixes(inventory: Inventory, *, store: str) -> dict[str, str]:
-    """Where etcd has the objects and the subnets. With another prefix, the cluster would look empty."""
+def _etcd_prefix(inventory: Inventory) -> str:
+    """Where etcd has the objects. With another prefix, the cluster would look empty."""
     prefixes = {inventory.of(host, "masters_api_server_flags", {}).get("etcd-prefix") or "/registry" for host in inventory.masters}
-    of_flannel = {} if store != "etcd" else {"flannel_etcd_prefix": str(inventory.option(inventory.nodes[0], "flannel_etcd_prefix"))}
-    return {"etcd-prefix in masters_api_server_flags": ", ".join(sorted(map(str, prefixes))), **of_flannel}
+    return ", ".join(sorted(map(str, prefixes)))
 
 
 def _outside(inventory: Inventory, host: str) -> str:
@@ -350,7 +347,7 @@ def _host(inventory: Inventory, host: str, *, programs: str, network: _network.N
             modules=tuple(inventory.option(host, "node_modules") or ()) if master or worker else (),
             programs_directory=programs,
             abilities=_network.abilities(inventory, host, network) if master or worker else {},
-            moved_ports=_moved_ports(inventory, host),
+            moved_ports=_moved_ports(inventory, host, network),
             own_resolver="resolvConf" in inventory.of(host, "workers_kubelet_config", {}),
             own_programs=inventory.of(host, "artifacts_source", "") == "directory"
             or "containerd" in inventory.of(host, "artifacts_extra", {}),
@@ -358,6 +355,6 @@ def _host(inventory: Inventory, host: str, *, programs: str, network: _network.N
     )
 
 
-def _moved_ports(inventory: Inventory, host: str) -> tuple[int, ...]:
+def _moved_ports(inventory: Inventory, host: str, network: _network.Network) -> tuple[int, ...]:
     moved = {port for port, (variable, key) in _ports.MOVABLE.items() if key in inventory.of(host, variable, {})}
-    return tuple(sorted(moved if inventory.of(host, "flannel_backend", {}).get("Type", "vxlan") == "vxlan" else {*moved, 8472}))
+    return tuple(sorted(moved | _network.PLUGINS[network.plugin].moved_ports(inventory, host)))

@@ -16,6 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.module_utils._version import Version
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._rollout_plan import SERVING
 
 PACKAGES = _component_table.package_of_component()
 """The package of each component whose version is compared."""
@@ -157,13 +158,13 @@ def health_problems(
         cluster: the result of the module cluster_info; empty if it did not run.
         etcd: the result of the module etcd_info; empty if it did not run.
         observations: the observation of each host of the run.
-        upgrades: whether the version of Kubernetes or etcd changes. If only the container runtime or flannel changes and no node of the run is ready, the nodes
+        upgrades: whether the version of Kubernetes or etcd changes. If only the container runtime or network changes and no node of the run is ready, the nodes
             may be changed: no ready node is put at risk, and the new version may repair them.
     """
     found = []
     not_ready = {name: server["cause"] for name, server in (cluster.get("servers") or {}).items() if server["cause"]}
     for name, cause in sorted(not_ready.items()):
-        if len(not_ready) > 1 or not any(_is_repaired(observations.get(name), one) for one in ("etcd-load-balancer", "kube-apiserver")):
+        if len(not_ready) > 1 or not any(_is_repaired(observations.get(name), one) for one in SERVING):
             found.append(f"The API server of {name} is not ready: {cause}")
     nodes = [node for node in cluster.get("nodes") or [] if node["name"] in observations]
     nodes_must_be_ready = upgrades or any(node["ready"] for node in nodes)

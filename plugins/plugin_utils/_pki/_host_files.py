@@ -105,8 +105,7 @@ def of_host(table: Mapping[str, Mapping[str, Value]], topology: Mapping[str, Any
     """The entries of a table for one host. Its kinds come from the topology, because a compromised host could hide one."""
     kinds = list(topology["hosts"][host]["kinds"])
     if "node" in kinds:
-        kinds += ["kube_proxy"] * (_component_table.OWN_PROXY not in kinds)
-        kinds.append(f"flannel_{topology['flannel_store']}")
+        kinds += topology["network"]["pki_kinds"]
     # Several standalone components may have one kind, so their entries are under their names.
     kinds += [one.name for one, _identity in _component_table.identified() if one.name in _component_table.on_host(kinds)]
     return {name: value for kind in kinds for name, value in table.get(kind, {}).items()}

@@ -20,7 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _problem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_FOLDER
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network_findings, _system_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network, _network_findings, _system_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair, _x509
 
@@ -287,10 +287,11 @@ def observation_of(result: Any) -> Mapping[str, Any]:
     return _mapping(_mapping(_mapping(result).get("ansible_facts")).get("host_observation"))
 
 
-def host(result: Any, *, login: str, wanted: Mapping[str, Any], programs: Collection[str] = ()) -> Host:
+def host(result: Any, *, login: str, wanted: Mapping[str, Any], plugin: str, programs: Collection[str] = ()) -> Host:
     """Convert the registered result of host_facts, whose observation HostAction has validated.
 
-    C(wanted) is the host in the topology, and C(programs) are the folders of the wanted versions. Users may delete those of former versions.
+    C(wanted) is the host in the topology, C(plugin) its pod network, and C(programs) are the folders of the wanted versions.
+    Users may delete those of former versions.
     """
     result = _mapping(result)
     observation = observation_of(result)
@@ -313,7 +314,7 @@ def host(result: Any, *, login: str, wanted: Mapping[str, Any], programs: Collec
         subnet=text(network.get("subnet")),
         silent=tuple(map(text, network.get("silent", ()))),
         confined=bool(network.get("confined")),
-        obstacles=tuple(_system_checks.obstacles(wanted, observation)) if network else (),
+        obstacles=tuple(_system_checks.obstacles(wanted, observation, plugin=_network.PLUGINS[plugin])) if network else (),
         events_trouble=text(events.get("trouble")),
         events_quorum=bool(events.get("quorum")),
         events_percent=_number(events.get("percent")),

@@ -13,7 +13,7 @@
     components: "{{ __etcd_components }}"
     also:
       returns: "{{ __etcd_decision.returns }}"
-      store_network: "{{ etcd_flannel }}"
+      store_network: "{{ etcd_flannel | bool and not cluster_topology.network.is_own }}"
     files: "{{ __etcd_snapshot_wanted if etcd_snapshot_schedule else __etcd_snapshot_absent }}"
     action: "{{ __etcd_decision.action if __etcd_decision.action in ['bootstrap', 'join'] else omit }}"
   vars:

@@ -22,7 +22,7 @@
 - name: Wait until all other API servers are ready
   ansible.builtin.import_tasks: wait_for_others.yml
   when:
-    - "'restart' in [masters_plan.actions.get('kube-apiserver'), masters_plan.actions.get('etcd-load-balancer')]"
+    - "'restart' in __masters_serving | select('in', masters_plan.actions) | map('extract', masters_plan.actions)"
     - not __masters_own.servers.own | default('')
 
 # The control node renders the definition in vars/main/components.yml again. On the host, plugins/module_utils/_components/_apply.py writes the unit

@@ -1,9 +1,6 @@
 ---
-- name: Delete the etcd users of flannel on hosts that leave
-  quorate.kubernetes.etcd_access:
-    endpoints: "{{ cluster_topology.etcd_urls.values() | list }}"
-    users:
-      - {name: "flannel-{{ item | quorate.kubernetes.node_name }}", state: absent}
-      # Earlier versions had one user for all nodes.
-      - {name: flannel, state: absent}
-  loop: "{{ __remove_hosts if cluster_topology.flannel_store == 'etcd' else [] }}"
+- name: Delete the etcd users of the pod network on hosts that leave
+  ansible.builtin.include_role:
+    name: "quorate.kubernetes.{{ cluster_topology.network.plugin }}"
+    tasks_from: leave
+  when: cluster_topology.network.store == 'etcd'

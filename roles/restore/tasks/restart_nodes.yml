@@ -6,4 +6,4 @@
     arguments:
       name: "{{ item }}"
       state: restarted
-  loop: "{{ ['flanneld', 'kube-network-policies', 'kubelet'] | select('in', ansible_facts.host_observation.components) | list }}"
+  loop: "{{ (cluster_topology.network.components + ['kubelet']) | select('in', ansible_facts.host_observation.components) | list }}"

@@ -166,7 +166,9 @@ __pki_former_paths:
   - /etc/kubernetes/flanneld/etcd-client.crt
 
 # A host retires each of these that none of its kinds needs. Certificates that users install with the module are not affected.
-__pki_paths: "{{ (__pki_table.values() | list + __pki_trust.values() | list) | flatten | map(attribute='path') | list + __pki_former_paths }}"
+# flatten evaluates all fields of what it gets, so it gets only the paths.
+__pki_paths: >-
+  {{ (__pki_table.values() | list + __pki_trust.values() | list) | map('map', attribute='path') | map('list') | flatten + __pki_former_paths }}
 
 __pki_self: "{{ cluster_topology.hosts[inventory_hostname] }}"
 __pki_addresses: "{{ [__pki_self.address, __pki_self.address_ipv6] | select | list }}"
@@ -174,8 +176,7 @@ __pki_addresses: "{{ [__pki_self.address, __pki_self.address_ipv6] | select | li
 # Those of standalone components follow from the table of components.
 __pki_table: "{{ __pki_certificates | quorate.kubernetes.standalone_certificates(node=__pki_self.name) }}"
 
-__pki_kinds: "{{ __pki_self.kinds + (__pki_node_kinds if 'node' in __pki_self.kinds else []) }}"
-__pki_node_kinds: "{{ ([] if 'own_proxy' in __pki_self.kinds else ['kube_proxy']) + ['flannel_' ~ cluster_topology.flannel_store] }}"
+__pki_kinds: "{{ __pki_self.kinds + (cluster_topology.network.pki_kinds if 'node' in __pki_self.kinds else []) }}"
 __pki_own_certificates: "{{ __pki_kinds | select('in', __pki_table) | map('extract', __pki_table) | flatten(levels=1) }}"
 __pki_renew: "{{ [pki_renew] | flatten | map('split', ',') | flatten | map('trim') | select }}"
 __pki_defaults:

@@ -17,7 +17,7 @@ __workers_parts:
   # Before kubelet, whose start may wait for the policy engine.
   - "{{ node_standalone_components }}"
   - "{{ [] if cluster_topology.network.is_own else flannel_components }}"
-  - "{{ __workers_own_components[:1] if 'own_proxy' in __workers_self.kinds else __workers_own_components }}"
+  - "{{ __workers_kubelet_components + ([] if 'own_proxy' in __workers_self.kinds else __workers_proxy_components) }}"
   - "{{ monitoring_components }}"
   - "{{ log_shipper_components }}"
   - "{{ __workers_former_components }}"
@@ -32,7 +32,7 @@ __workers_kubelet_kubeconfig: >-
 __workers_kube_proxy_kubeconfig: >-
   {{ cluster_topology.api.local | quorate.kubernetes.kubeconfig(user='kube-proxy', directory='/etc/kubernetes/kube-proxy/pki') }}
 
-__workers_own_components:
+__workers_kubelet_components:
   - name: kubelet
     unit_template: "{{ workers_kubelet_unit_template }}"
     directories:
@@ -66,6 +66,7 @@ __workers_own_components:
       paths: "{{ [workers_network_ready_path] | select | list }}"
       timeout: "{{ workers_ready_timeout }}"
 
+__workers_proxy_components:
   - name: kube-proxy
     unit_template: "{{ workers_kube_proxy_unit_template }}"
     directories:

@@ -17,13 +17,16 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._fla
     SCHEDULER,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+from tests.defaults import DEFAULTS
 
 
 def inventory(variables: dict[str, Any]) -> Inventory:
     """Three masters, of which the first has these variables."""
     known = _expressions.known()
     defaults = {name: known.default(name) for name in known.specs}
-    return Inventory(groups={"masters": ["a", "b", "c"]}, variables={"a": variables}, connections={}, defaults={}, host_defaults=defaults)
+    return Inventory(
+        groups={"masters": ["a", "b", "c"]}, variables={"a": variables}, connections={}, defaults=DEFAULTS, host_defaults=defaults
+    )
 
 
 @pytest.mark.parametrize(

@@ -7,13 +7,13 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import Pool
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _pool_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+from tests.defaults import DEFAULTS
 
 VALID = {"network": "10.0.1.0/24", "maximum": 3}
 
 
 def inventory(pools, **variables):
-    defaults = {"cluster_pools": {}, "cluster_pod_network": "10.244.0.0/16", "cluster_service_network": "10.96.0.0/16"}
-    return Inventory({"masters": ["Node_1"]}, {"Node_1": {"cluster_pools": pools, **variables}}, {}, defaults)
+    return Inventory({"masters": ["Node_1"]}, {"Node_1": {"cluster_pools": pools, **variables}}, {}, DEFAULTS)
 
 
 def test_text_and_empty_values_are_read_as_everywhere():

@@ -9,6 +9,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._mod
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._record import RecordError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._replacement import Replacement
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._topology import topology
+from tests.defaults import DEFAULTS
 
 TIME = "2026-11-21T12:00:00Z"
 
@@ -130,34 +131,3 @@ def inventory(groups: dict[str, str]) -> Inventory:
         defaults=DEFAULTS,
         replacements=record("e2>s1"),
     )
-
-
-DEFAULTS = {
-    "cluster_network": "flannel",
-    "cluster_kube_proxy": True,
-    "cluster_network_policy": "auto",
-    "cluster_network_policy_failure": "closed",
-    "cluster_pod_network_ipv6": "",
-    "cluster_service_network_ipv6": "",
-    "cluster_api_virtual_address": "",
-    "cluster_api_virtual_router_id": 0,
-    "cluster_name": "kubernetes",
-    "cluster_domain": "cluster.local",
-    "cluster_version": "1.37.1",
-    "cluster_hooks": {},
-    "cluster_plan_approved": "",
-    "cluster_plan_fail_on_drift": False,
-    "cluster_plan_json": "",
-    "cluster_plan_markdown": "",
-    "cluster_versions": {},
-    "cluster_pod_network": "10.244.0.0/16",
-    "cluster_service_network": "10.96.0.0/16",
-    "cluster_api_port": 6443,
-    "cluster_api_local_port": 7443,
-    "cluster_api_endpoint": "",
-    "cluster_api_balanced": True,
-    "cluster_api_names": [],
-    "cluster_binaries_directory": "/opt/quorate",
-    "cluster_allow_even_etcd": False,
-    "cluster_cloud_provider": "none",
-}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _system_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network, _system_checks
 from tests import observations
 
 ADDRESS = "192.0.2.1"
@@ -12,7 +12,7 @@ KINDS = ["etcd", "master", "node", "containerd"]
 RUNNING = observations.built_as("m1", ADDRESS, components=("kubelet", "etcd", "containerd", "kube-apiserver", "flanneld"))
 
 
-def findings(system, *, observed=None, configured=False, kinds=KINDS, **expects):
+def findings(system, *, observed=None, configured=False, kinds=KINDS, plugin="flannel", **expects):
     host = {
         "kinds": kinds,
         "address": ADDRESS,
@@ -21,7 +21,7 @@ def findings(system, *, observed=None, configured=False, kinds=KINDS, **expects)
     }
     empty = {"components": {}, "certificates": {}, "unmanaged_services": []}
     observation = {**empty, **(observed or {}), "system": {**observations.system(ADDRESS), **system}}
-    return _system_checks.findings(host, observation, api={"port": 6443, "balanced": False})
+    return _system_checks.findings(host, observation, api={"port": 6443, "balanced": False}, plugin=_network.PLUGINS[plugin])
 
 
 def folder(path, **changes):
@@ -101,3 +101,8 @@ def test_old_glibc_may_suit_another_build():
 
 def test_texts_of_a_host_cannot_control_the_terminal():
     assert findings(cni("0\x1b[2J\n.conf"))[0].text.isprintable()
+
+
+def test_other_cni_is_a_problem_only_for_a_network_of_the_collection():
+    system = {"cni": {"path": "/etc/cni/net.d/05-cilium.conflist", "types": ["cilium-cni"]}}
+    assert [len(findings(system, plugin=plugin)) for plugin in ("flannel", "none")] == [1, 0]

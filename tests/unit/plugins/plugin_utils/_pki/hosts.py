@@ -11,6 +11,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _host_files, _pool_secrets, _x509
+from tests.observations import NETWORK
 
 SETTINGS = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
 KINDS = {**{name: ["etcd", "master", "node"] for name in ("m1", "m2", "m3")}, "w1": ["worker", "node", "node_metrics"]}
@@ -27,7 +28,7 @@ class Hosts:
             "masters": [name for name, kinds in KINDS.items() if "master" in kinds],
             "name": "kubernetes",
             "hosts": {name: {"kinds": kinds, "address": f"192.0.2.{number}"} for number, (name, kinds) in enumerate(KINDS.items(), 1)},
-            "flannel_store": "kubernetes",
+            "network": NETWORK,
             "api": {"balanced": True},
         }
         for name in self.topology["masters"] if pools else ():

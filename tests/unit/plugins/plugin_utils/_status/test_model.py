@@ -53,7 +53,7 @@ def test_any_result_is_accepted(value: Any) -> None:
     for result in (value, {**dict.fromkeys(keys, value), "reachable": True}):
         assert isinstance(_model.api(result, hosts={}), _model.Api)
         assert isinstance(_model.etcd(result), _model.Etcd)
-        assert _model.host(result, login="w1", wanted={}).problem
+        assert _model.host(result, login="w1", plugin="flannel", wanted={}).problem
     entry = dict.fromkeys(
         ("name", "ready", "reason", "since", "version", "kind", "healthy", "database_size", "database_quota", "alarm"), value
     )
@@ -109,7 +109,7 @@ def test_observation_of_a_host(timer: str, units: dict[str, str]) -> None:
         "clock_skew": 1.5,
         "etcd": {"free": 5.0, "snapshot": "20270115T080000Z.db"},
     }
-    host = _model.host({"ansible_facts": {"host_observation": observed}}, login="root@w1", wanted={})
+    host = _model.host({"ansible_facts": {"host_observation": observed}}, login="root@w1", plugin="flannel", wanted={})
     assert host == _model.Host(
         "root@w1",
         units=units,
@@ -125,7 +125,7 @@ def test_observation_of_a_host(timer: str, units: dict[str, str]) -> None:
 
 
 def test_unreachable_host() -> None:
-    host = _model.host({"unreachable": True, "msg": "No route\nto host"}, login="w1", wanted={})
+    host = _model.host({"unreachable": True, "msg": "No route\nto host"}, login="w1", plugin="flannel", wanted={})
     assert host == _model.Host("w1", problem="No route to host", unreachable=True)
 
 
@@ -151,7 +151,11 @@ def test_what_was_taken_from_a_host() -> None:
         "space": {},
     }
     host = _model.host(
-        {"ansible_facts": {"host_observation": observed}}, login="w1", wanted={"address": "192.0.2.1", "kinds": ["node"]}, programs=["/opt"]
+        {"ansible_facts": {"host_observation": observed}},
+        login="w1",
+        plugin="flannel",
+        wanted={"address": "192.0.2.1", "kinds": ["node"]},
+        programs=["/opt"],
     )
     assert (host.drift, host.subnet, host.silent) == ((("flanneld", "the interface is down"),), "10.244.1.0/24", ("10.244.2.0/24",))
     assert [one.split()[:3] for one in host.damage] == [

@@ -1,0 +1,8 @@
+"""The defaults of the roles, for inventories that a test makes by hand."""
+
+from __future__ import annotations
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _expressions
+
+_KNOWN = _expressions.known()
+DEFAULTS = {name: _KNOWN.default(name) for name in _KNOWN.specs if name.startswith("cluster_")}
