@@ -137,8 +137,12 @@ def test_new_cluster_gets_its_network_in_one_run(run, hosts, workload):
     assert_pods_talk(workload)
 
 
-def test_rotation(inventory, run):
+def test_rotation_waits_for_a_restart_of_the_cni(inventory, run, kubectl):
     before = (inventory / "pki/kubernetes/ca.crt").read_text()
+    assert "kube-system/daemonset/routed, quorate-test/daemonset/agnhost" in run("rotate_ca", "-erotate_only=kubernetes").flat_output
+    for namespace, name in (("kube-system", "routed"), ("quorate-test", "agnhost")):
+        for verb in ("restart", "status"):
+            kubectl("rollout", verb, f"daemonset/{name}", f"--namespace={namespace}")
     assert_ok(run("rotate_ca", "-erotate_only=kubernetes"))
     assert (inventory / "pki/kubernetes/ca.crt").read_text() != before
     assert readiness(KubeconfigApi(inventory / "admin.kubeconfig")) == {"m1": True, "w1": True}

@@ -12,7 +12,7 @@
     that: rotate_ignore_outdated_clients | bool or rotate_clients.workloads | length == 0
     fail_msg: |-
       The old CA was not dropped, because pods have started before they were given the new one:
-      {{ rotate_clients.workloads | join('\n') }}
+      {{ rotate_clients.workloads | join(', ') }}
       Those that use the Kubernetes API would lose it. Restart them, for example with 'kubectl rollout restart', and run this playbook again.
       If no other pod uses the API, add -e rotate_ignore_outdated_clients=true
     quiet: true
