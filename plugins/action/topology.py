@@ -16,7 +16,6 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import NOT_CONTACTED, SHOWN_PROBLEMS, Problem, merge, render
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
@@ -111,8 +110,8 @@ class ActionModule(ActionBase):
         inventory, expulsion_problems = _inventory_records.with_expulsions(inventory, folder=folder, further=arguments["expelled"])
         inventory, address_problems = _inventory_records.with_addresses(inventory, folder=folder, further=arguments["addresses"])
         store = _authority_check.store_of(settings, folder=folder)
-        declined = {_abilities.NFTABLES} if _other_tools.asks_for_iptables(read.of_other_tools) else set()
-        inventory, scale_problems = _scale_record.with_scale(inventory, store, abilities=set(arguments["abilities"]) - declined)
+        inventory = dataclasses.replace(inventory, asks_for_iptables=_other_tools.asks_for_iptables(read.of_other_tools))
+        inventory, scale_problems = _scale_record.with_scale(inventory, store, abilities=arguments["abilities"])
         unknown = list(_host_checks.unknown_addresses(inventory)) if arguments["needs_addresses"] else []
         found += [
             *scale_problems,

@@ -16,7 +16,7 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.doc_fragments import _attributes
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _variable_rules
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network, _variable_rules
 from tests.gate.pages import document
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -94,6 +94,8 @@ def test_argument_specs_add_no_task_to_the_playbooks(role: Path) -> None:
 @pytest.mark.parametrize("path", TASKS)
 def test_each_use_of_a_role_names_an_entry_point(path: Path) -> None:
     uses = [entry[kind] for entry in dictionaries(load(path)) for kind in ROLE_USES if kind in entry]
+    networks = _network.PLUGINS.keys() - {"none"}
+    uses = [{**use, "name": use["name"].replace("{{ cluster_topology.network.plugin }}", one)} for use in uses for one in networks]
     missing = [
         use for use in uses if not (ROOT / "roles" / use["name"].rpartition(".")[2] / f"tasks/{use.get('tasks_from')}.yml").is_file()
     ]
@@ -169,7 +171,9 @@ def test_each_template_can_be_replaced_with_a_variable(role: Path) -> None:
         for file in ("service", *one.files)
     ]
     fixed = [name.partition("/")[2] for name in FIXED_TEMPLATES if name.startswith(f"{role.name}/")]
-    assert sorted([*replaceable, *standalone, *fixed]) == sorted(path.name for path in role.glob("templates/*"))
+    # addons_access_template includes the rules of a pod network, so it replaces them too.
+    included = ["network-access.yml.j2"] if role.name in _network.PLUGINS else []
+    assert sorted([*replaceable, *standalone, *included, *fixed]) == sorted(path.name for path in role.glob("templates/*"))
 
 
 @pytest.mark.parametrize("path", paths("roles/*/vars/**/*.yml", "roles/*/tasks/*.yml"))

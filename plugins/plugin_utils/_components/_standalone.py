@@ -11,8 +11,8 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import Component
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._host_files import KUBERNETES_CA
 
+CA = "/etc/kubernetes/pki/ca.crt"
 RBAC = "rbac.authorization.k8s.io"
 
 
@@ -54,11 +54,11 @@ def _inputs(component: Component, *, templates: Mapping[str, str], server: str) 
     return {
         "directories": [{"path": component.folder, "mode": "0700", "owner": owner}] if files else [],
         "files": [{"path": f"{component.folder}/{name}", "mode": "0600", "owner": owner, **source} for name, source in files.items()],
-        "watch": [KUBERNETES_CA] if component.identity else [],
+        "watch": [CA] if component.identity else [],
     }
 
 
-def kubeconfig(server: str, *, user: str, directory: str, authority: str = KUBERNETES_CA) -> dict[str, Any]:
+def kubeconfig(server: str, *, user: str, directory: str, authority: str = CA) -> dict[str, Any]:
     """A kubeconfig that refers to certificate files. It holds no secrets, and clients load renewed files."""
     return {
         "apiVersion": "v1",

@@ -37,6 +37,7 @@ class Inventory:
         found_addresses: addresses that runs have found on hosts, because the inventory does not have them.
         scale: what the cluster has been laid out for so far.
         is_new: whether the cluster has no keys yet.
+        asks_for_iptables: whether a setting of another installer asks for this mode of kube-proxy.
     """
 
     groups: Mapping[str, Sequence[str]]
@@ -49,6 +50,7 @@ class Inventory:
     found_addresses: Mapping[str, str] = dataclasses.field(default_factory=dict)
     scale: _scale.Scale = dataclasses.field(default_factory=_scale.Scale)
     is_new: bool = False
+    asks_for_iptables: bool = False
 
     def group(self, name: str) -> list[str]:
         return sorted(set(self.groups.get(name, ())))

@@ -118,6 +118,8 @@ def kinds(inventory: Inventory, node: str, chosen: Network) -> list[str]:
 def abilities(inventory: Inventory, node: str, chosen: Network) -> dict[str, bool]:
     """What the kernel of a node is asked for, and whether the node needs it. The other answers decide the defaults of a new cluster."""
     mode = inventory.of(node, "workers_kube_proxy_config", {}).get("mode") or inventory.of(node, "workers_kube_proxy_mode", "auto")
+    if mode == "auto" and inventory.is_new and inventory.asks_for_iptables:
+        mode = "iptables"
     needed = {}
     if _component_table.OWN_PROXY not in chosen.node_kinds and mode in ("auto", "nftables"):
         needed[_abilities.NFTABLES] = "nftables" in (mode, chosen.proxy_mode)
