@@ -13,7 +13,7 @@
           masters: [m1]
           nodes: [m1]
           in_use: [m1]
-          flannel_store: kubernetes
+          network: {pki_kinds: [kube_proxy, flannel_kubernetes]}
           api:
             names: [kubernetes, localhost]
             addresses: [10.96.0.1, 127.0.0.1]
