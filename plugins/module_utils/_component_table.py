@@ -34,7 +34,7 @@ class Identity:
     """Who a component of nodes is for the API. Each node has its own user, so that one host can be expelled.
 
     Attributes:
-        prefix: the user is this text and the name of the node. With more than 15 characters, the longest names do not fit into a certificate.
+        prefix: what the user has before the name of the node.
         group: the group of all these users.
         reads: for a standalone component, the resources that it may list and watch, by API group.
     """
@@ -42,6 +42,11 @@ class Identity:
     prefix: str
     group: str
     reads: Mapping[str, tuple[str, ...]] = dataclasses.field(default_factory=dict)
+
+    def user(self, node: str) -> str:
+        """The user of a node. It loses C(system:) if it would not fit into the 64 characters of a common name."""
+        name = self.prefix + node
+        return name if len(name) <= 64 else name.removeprefix("system:")
 
 
 @dataclasses.dataclass(frozen=True)

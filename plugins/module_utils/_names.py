@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterable
 from typing import Any, Optional
 
-NAME_LENGTH = 49  # A common name has at most 64 characters, and the longest prefix is "system:flannel:".
+NAME_LENGTH = 49  # A common name has at most 64 characters, and the users of a node have prefixes such as "system:flannel:".
 DOMAIN_LENGTH = 253
 
 LABEL = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")

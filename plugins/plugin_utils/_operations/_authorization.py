@@ -16,16 +16,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 
 PATH = "/etc/kubernetes/kube-apiserver/authorization.yaml"
 
-USERS = {one.identity.prefix + "{}": one.identity.group for one in _component_table.components() if one.identity}
-"""Kubernetes users of each node, with their group, as in the certificates of the role pki."""
-
 FORMER_USER = "system:kube-proxy"
 """The user that kube-proxy shared on all nodes in earlier versions. Its certificates may still be valid."""
 
 
 def users(host: str) -> dict[str, str]:
-    """The users of one node, with their group."""
-    return {name.format(node_name(host)): group for name, group in USERS.items()}
+    """The users of one node with their group, as in the certificates of the role pki."""
+    return {one.identity.user(node_name(host)): one.identity.group for one in _component_table.components() if one.identity}
 
 
 def authorization(hosts: Collection[str], *, unreachable: str) -> dict[str, Any]:

@@ -20,7 +20,11 @@
             endpoint: "https://192.0.2.1:6443"
             servers: {m1: "https://192.0.2.1:6443"}
           hosts:
-            m1: {name: m1, address: "{{ address | default('192.0.2.1') }}", address_ipv6: "", kinds: [etcd, master, worker, node]}
+            m1:
+              name: "{{ node | default('m1') }}"
+              address: "{{ address | default('192.0.2.1') }}"
+              address_ipv6: ""
+              kinds: [etcd, master, worker, node]
 
 - name: Observe the host
   hosts: m1

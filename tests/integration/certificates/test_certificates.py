@@ -196,3 +196,8 @@ def test_missing_pki_directory_stops_the_run(machine: Machine) -> None:
     assert not (machine.folder / "pki").exists()
     (machine.folder / "moved").rename(machine.folder / "pki")
     assert machine.written_files() == before
+
+
+def test_node_with_the_longest_name_gets_its_certificates(machine: Machine) -> None:
+    machine.play(f"--extra-vars=node={'n' * 49}")
+    assert f"CN = kube-proxy:{'n' * 49}\n" in text(machine, "/etc/kubernetes/kube-proxy/pki/client.crt")

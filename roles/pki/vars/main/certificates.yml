@@ -108,7 +108,8 @@ __pki_certificates:
     - name: kube-proxy
       path: /etc/kubernetes/kube-proxy/pki/client.crt
       authority: kubernetes
-      common_name: "system:kube-proxy:{{ __pki_self.name }}"
+      # A common name has at most 64 characters.
+      common_name: "{{ 'system:' if __pki_self.name | length <= 46 else '' }}kube-proxy:{{ __pki_self.name }}"
       organizations: [quorate:kube-proxies]
       usages: [client]
 

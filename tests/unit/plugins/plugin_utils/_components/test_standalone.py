@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _names
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _standalone
 
 IDENTITY = _component_table.Identity("system:probe:", "quorate:probes", reads={"": ("services",)})
@@ -38,7 +38,3 @@ def test_only_those_that_run_it_have_its_rights(of_pools, groups):
     role, binding = _standalone.access(of_pools=of_pools)
     assert role["rules"] == [{"apiGroups": [""], "resources": ["services"], "verbs": ["list", "watch"]}]
     assert [one["name"] for one in binding.get("subjects", ())] == groups
-
-
-def test_longest_name_of_a_node_fits_into_each_certificate():
-    assert max(len(identity.prefix) for _component, identity in _component_table.identified()) + _names.NAME_LENGTH <= 64

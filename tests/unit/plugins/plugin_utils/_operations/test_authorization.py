@@ -5,8 +5,11 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
+import jinja2
+import pytest
 import yaml
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _names
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _standalone
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _authorization
 
@@ -26,12 +29,14 @@ def test_webhook_denies_expelled_hosts_before_other_authorizers() -> None:
     assert refused == ["system:kube-proxy", *nodes]
 
 
-def test_all_users_of_an_expelled_node_are_denied() -> None:
+@pytest.mark.parametrize("node", ["w2", "n" * 46, "n" * 47, "n" * _names.NAME_LENGTH], ids=len)
+def test_all_users_of_an_expelled_node_are_denied(node: str) -> None:
     """Each client certificate of a node for the API has its own user name, which contains the name of the node."""
     table = yaml.safe_load((ROOT / "roles/pki/vars/main/certificates.yml").read_text(encoding="utf-8"))["__pki_certificates"]
-    table = _standalone.with_certificates(table, node="w2")
+    table = _standalone.with_certificates(table, node=node)
     own = [
         row for kind in ("node", "kube_proxy", "flannel_kubernetes", "network_policy") for row in table[kind] if "client" in row["usages"]
     ]
-    signed = {row["common_name"].replace("{{ __pki_self.name }}", "w2"): row["organizations"] for row in own}
-    assert signed == {user: [group] for user, group in _authorization.users("w2").items()}
+    signed = {jinja2.Template(row["common_name"]).render(__pki_self={"name": node}): row["organizations"] for row in own}
+    assert signed == {user: [group] for user, group in _authorization.users(node).items()}
+    assert max(map(len, signed)) <= 64
