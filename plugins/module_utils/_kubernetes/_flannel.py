@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import ipaddress
 import json
 from collections.abc import Iterator, Mapping
 from typing import Any, Optional
@@ -192,12 +193,17 @@ def _bounds(values: Mapping[str, Any]) -> tuple[int, int]:
     return int(address(values.get("SubnetMin")) or lowest), int(address(values.get("SubnetMax")) or highest)
 
 
+def default_length(pods: ipaddress.IPv4Network) -> int:
+    """Prefix length of each node's subnet without SubnetLen."""
+    return max(24, pods.prefixlen + 2)
+
+
 def _length(values: Mapping[str, Any]) -> Optional[int]:
     """Prefix length of each node's subnet: the configured one, or flannel's default."""
     length, pods = values.get("SubnetLen"), network(str(values.get("Network")))
     if isinstance(length, int) and length:
         return length
-    return None if pods is None else max(24, pods.prefixlen + 2)
+    return None if pods is None else default_length(pods)
 
 
 def _change(path: tuple[str, ...], before: Any, after: Any) -> str:

@@ -13,11 +13,10 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel, _pod_network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _ports
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import KUBERNETES, Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import Findings, Plugin, Subnets, Together
 
-VXLAN_PORT = 8472
-SUBNET_PREFIX = 24
 DUAL_STACK_BACKENDS = ("host-gw", "vxlan", "wireguard")
 
 CNI_FILE = "10-flannel.conflist"
@@ -39,7 +38,7 @@ class Flannel(Plugin):
 
     def subnets(self, inventory: Inventory, pods: ipaddress.IPv4Network) -> Subnets | None:
         given, shortest = inventory.of(inventory.nodes[0], "flannel_network", {}), pods.prefixlen + 2
-        prefix = str(given.get("SubnetLen") or max(SUBNET_PREFIX, shortest))
+        prefix = str(given.get("SubnetLen") or _flannel.default_length(pods))
         if (
             given.keys() & {"SubnetMin", "SubnetMax"}
             or not re.fullmatch(r"[0-9]{1,2}", prefix)
@@ -57,7 +56,7 @@ class Flannel(Plugin):
 
     def moved_ports(self, inventory: Inventory, host: str) -> set[int]:
         backend = inventory.of(host, "flannel_backend", {})
-        return {VXLAN_PORT} if "Port" in backend or backend.get("Type", "vxlan") != "vxlan" else set()
+        return {_ports.VXLAN} if "Port" in backend or backend.get("Type", "vxlan") != "vxlan" else set()
 
     def cluster_problems(self, inventory: Inventory) -> Findings:
         stores = {host: str(inventory.option(host, "flannel_store")) for host in inventory.nodes}

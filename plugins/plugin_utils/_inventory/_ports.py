@@ -16,6 +16,7 @@ ALL, LOOPBACK = "0.0.0.0", "127.0.0.1"  # noqa: S104 - nothing is bound
 
 ETCD_CLIENT, ETCD_PEER = 2379, 2380
 EVENTS_CLIENT, EVENTS_PEER = 2382, 2383
+VXLAN = 8472
 
 MOVABLE = {
     2381: ("etcd_flags", "listen-metrics-urls"),
@@ -45,7 +46,7 @@ def of_host(host: Mapping[str, Any], api: Mapping[str, Any]) -> list[Port]:
         Port("etcd-events", EVENTS_CLIENT),
         Port("kube-apiserver", api["port"], ALL),
         Port("kubelet", 10250, ALL),
-        Port("flanneld", 8472, ALL, "udp"),
+        Port("flanneld", VXLAN, ALL, "udp"),
         *([Port("api-load-balancer", urlsplit(api["local"]).port or 0)] if api["balanced"] else []),
         *(
             Port("metrics-proxy", urlsplit(url).port or 0, host["address"])

@@ -6,4 +6,4 @@
       - {name: "flannel-{{ item | quorate.kubernetes.node_name }}", state: absent}
       # Earlier versions had one user for all nodes.
       - {name: flannel, state: absent}
-  loop: "{{ __remove_hosts }}"
+  loop: "{{ __network_leaving }}"

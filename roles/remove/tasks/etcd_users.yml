@@ -3,4 +3,6 @@
   ansible.builtin.include_role:
     name: "quorate.kubernetes.{{ cluster_topology.network.plugin }}"
     tasks_from: leave
+  vars:
+    __network_leaving: "{{ __remove_hosts }}"
   when: cluster_topology.network.store == 'etcd'
