@@ -87,6 +87,15 @@ def test_running_cluster_gets_it(play, api, addresses, hosts, etcdctl, eventsctl
     assert_ok(play("status", status_wait=60))
 
 
+def test_api_server_that_fails_to_leave_it_is_rolled_back(play, api, hosts, eventsctl):
+    run = play("site", cluster_events_store="shared", masters_api_server_flags={"no-such-flag": 1})
+    assert "kube-apiserver did not become ready" in run.flat_output, run.last_lines
+    for name in MASTERS:
+        assert run_command(hosts[name], "curl -sSk https://127.0.0.1:6443/readyz") == "ok"
+    assert has(eventsctl, new_event(api))
+    assert_ok(play("site"))
+
+
 def test_certificate_of_a_node_opens_nothing(hosts):
     node = "--cert=/etc/kubernetes/flanneld/pki/etcd-client.crt --key=/etc/kubernetes/flanneld/pki/etcd-client.key"
     for words in ("get /registry --prefix", "put /a b", "member add other --learner --peer-urls=https://127.0.0.1:1"):
@@ -197,3 +206,9 @@ def test_removed_member_leaves(play, api, hosts, eventsctl):
     assert member_roles(eventsctl, "m1") == all_voters(["m1", "e4"])
     assert not hosts["m2"].file("/etc/systemd/system/etcd-events.service").exists
     assert has(eventsctl, new_event(api))
+
+
+def test_expelled_node_loses_its_user_of_etcd(play, etcdctl):
+    before = set(etcdctl("m1", "user", "list").split())
+    assert_ok(play("remove", "--limit=!m3", remove_hosts="m2", remove_compromised=True))
+    assert before - set(etcdctl("m1", "user", "list").split()) == {"flannel-m2"}
