@@ -25,6 +25,27 @@ PATHS = {(client, "server", port) for client in ("near", "far", "stranger") for 
 UNSELECTED = {("far", "near", 8080)}
 SERVER = {"matchLabels": {"app": "server"}}
 FROM_FAR = {"podSelector": SERVER, "ingress": [{"from": [{"podSelector": {"matchLabels": {"app": "far"}}}]}]}
+# porter closes a connection at once. With SCTP, that can fail a slow client.
+SCTP_SERVER = """
+import socket, sys
+server = socket.socket(proto=socket.IPPROTO_SCTP)
+server.bind(("", int(sys.argv[1])))
+server.listen()
+while True:
+    connection, _peer = server.accept()
+    connection.send(connection.recv(5))
+"""
+SCTP_CLIENT = """
+import socket, sys
+client = socket.socket(proto=socket.IPPROTO_SCTP)
+client.settimeout(4)
+try:
+    client.connect((sys.argv[1], int(sys.argv[2])))
+except TimeoutError:
+    sys.exit(124)
+client.send(b"hello")
+assert client.recv(5) == b"hello"
+"""
 
 
 def of(client):
@@ -69,12 +90,18 @@ class Shop:
             }
         )
 
-    def connects(self, path):
-        """From the network of a pod. kubectl exec would take seconds on an emulated processor."""
+    def run(self, pod, command, *arguments):
+        """In the network of a pod. kubectl exec would take seconds on an emulated processor."""
+        pid = f"$(grep -lsxz HOSTNAME={pod} /proc/[0-9]*/environ | cut -d/ -f3 | head -1)"
+        return self._hosts[PODS[pod][1]].run(f"nsenter --net --target {pid} {command}", *arguments)
+
+    def connects(self, path, *, sctp=False):
         client, server, port = path
         address = self._api.get(f"/api/v1/namespaces/shop/pods/{server}")["status"]["podIP"]
-        pid = f"$(grep -lsxz HOSTNAME={client} /proc/[0-9]*/environ | cut -d/ -f3 | head -1)"
-        done = self._hosts[PODS[client][1]].run(f"nsenter --net --target {pid} timeout 4 bash -c ': </dev/tcp/{address}/{port}'")
+        if sctp:
+            done = self.run(client, f"python3 -c %s {address} {port}", SCTP_CLIENT)
+        else:
+            done = self.run(client, f"timeout 4 bash -c ': </dev/tcp/{address}/{port}'")
         assert done.rc in (0, 124), done.stderr
         return done.rc == 0
 
@@ -102,6 +129,17 @@ def engine_down(host, *, kill):
         yield
     finally:
         run_command(host, f"systemctl start {ENGINE}")
+
+
+def test_policy_tells_sctp_from_tcp(shop):
+    for port in (8080, 8081):
+        shop.run("server", f"setsid --fork timeout 300 python3 -c %s {port} >/dev/null 2>&1", SCTP_SERVER)
+    wait_until("two servers of SCTP", lambda: shop.run("server", "ss -Hln --sctp").stdout.count("LISTEN") == 2, within=60)
+    paths = PATHS - UNSELECTED
+    assert {path for path in paths if shop.connects(path, sctp=True)} == paths
+    shop.set_policy({"podSelector": SERVER, "ingress": [{"ports": [{"protocol": "SCTP", "port": 8081}]}]})
+    shop.assert_open(UNSELECTED)
+    assert {path for path in paths if shop.connects(path, sctp=True)} == {path for path in paths if path[2] == 8081}
 
 
 @pytest.mark.parametrize(
