@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ipaddress
 import json
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
@@ -17,7 +18,7 @@ from tests.cluster.playbook import Run, assert_ok, assert_unchanged, run_playboo
 from tests.cluster.registry import run_registry
 from tests.cluster.ssh import pipe_file
 from tests.cluster.wait import wait_until_empty
-from tests.cluster.workload import NAMESPACE, Workload, image_name
+from tests.cluster.workload import NAMESPACE, PODS, PORTS, Workload, image_name
 
 SCENARIO = Path(__file__).parents[1]
 RUNTIMES = {"w1": "crio", "w2": "docker"}
@@ -113,6 +114,15 @@ def test_next_run_changes_nothing(settings: str, inventory: Path) -> None:
 @pytest.mark.usefixtures("changed")
 def test_pods_of_all_runtimes_reach_each_other(workload: Workload) -> None:
     assert workload.connection_problems() == []
+
+
+@pytest.mark.usefixtures("changed")
+def test_pods_of_all_runtimes_have_ipv6(api: Api, workload: Workload) -> None:
+    found = {pod["spec"]["nodeName"]: [one["ip"] for one in pod["status"]["podIPs"]] for pod in api.get(PODS)["items"]}
+    for node in EXPECTED:
+        assert [ipaddress.ip_address(one).version for one in found[node]] == [4, 6], node
+        for pod in workload.pods():
+            assert workload.dial(pod, to=found[node][1], port=PORTS["http"], protocol="http", tries=4), f"{pod.node} to {node}"
 
 
 @pytest.mark.usefixtures("changed")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ipaddress
 import json
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
@@ -41,6 +42,11 @@ class ExpectedCertificate:
     owner: str = "root"
 
 
+def ipv6_names(address: str | None) -> set[str]:
+    """The IPv6 address of a host, if it has one, as OpenSSL prints it."""
+    return {":".join(f"{int(group, 16):X}" for group in ipaddress.IPv6Address(address).exploded.split(":"))} if address else set()
+
+
 def etcd_certificates(name: str, address: str) -> dict[str, ExpectedCertificate]:
     own = {name, address}
     return {
@@ -50,10 +56,10 @@ def etcd_certificates(name: str, address: str) -> dict[str, ExpectedCertificate]
     }
 
 
-def master_certificates(name: str, address: str) -> dict[str, ExpectedCertificate]:
+def master_certificates(own: set[str]) -> dict[str, ExpectedCertificate]:
     local = frozenset({"localhost", "127.0.0.1"})
     certificates = {
-        "kube-apiserver/serving": ExpectedCertificate("kubernetes", "CN=kube-apiserver", SERVER, frozenset({name, address, *API_NAMES})),
+        "kube-apiserver/serving": ExpectedCertificate("kubernetes", "CN=kube-apiserver", SERVER, frozenset(own | API_NAMES)),
         "kube-apiserver/etcd-client": ExpectedCertificate("etcd", "CN=kube-apiserver", CLIENT),
         "kube-apiserver/kubelet-client": ExpectedCertificate("kubernetes", "CN=kube-apiserver-kubelet-client", CLIENT),
         "kube-apiserver/front-proxy-client": ExpectedCertificate("front_proxy", "CN=front-proxy-client", CLIENT),
@@ -83,7 +89,7 @@ def metrics_certificates(name: str, address: str) -> dict[str, ExpectedCertifica
     return {"/etc/kubernetes/metrics-proxy/serving.crt": certificate}
 
 
-def node_certificates(name: str, address: str, *, store: str) -> dict[str, ExpectedCertificate]:
+def node_certificates(name: str, own: set[str], *, store: str) -> dict[str, ExpectedCertificate]:
     node = f"CN=system:node:{name},O=system:nodes"
     flannel = {
         "kubernetes": ("client", ExpectedCertificate("kubernetes", f"CN=system:flannel:{name},O=quorate:flannel", CLIENT)),
@@ -91,7 +97,7 @@ def node_certificates(name: str, address: str, *, store: str) -> dict[str, Expec
     }[store]
     return {
         "/etc/kubernetes/kubelet/client.crt": ExpectedCertificate("kubernetes", node, CLIENT),
-        "/etc/kubernetes/kubelet/serving.crt": ExpectedCertificate("kubernetes", node, SERVER, frozenset({name, address})),
+        "/etc/kubernetes/kubelet/serving.crt": ExpectedCertificate("kubernetes", node, SERVER, frozenset(own)),
         "/etc/kubernetes/kube-proxy/pki/client.crt": ExpectedCertificate(
             "kubernetes", f"CN=system:kube-proxy:{name},O=quorate:kube-proxies", CLIENT
         ),
@@ -114,15 +120,16 @@ def expected(
 
     def host_certificates(name: str) -> dict[str, ExpectedCertificate]:
         address = addresses[name]
+        own = {name, address, *ipv6_names(variables[name].get("node_address_ipv6"))}
         certificates = etcd_certificates(name, address) if name in group_hosts("etcd") else {}
-        certificates |= master_certificates(name, address) if name in group_hosts("masters") else {}
+        certificates |= master_certificates(own) if name in group_hosts("masters") else {}
         certificates |= METRICS_SERVER if name in group_hosts("masters") and variables[name].get("addons_metrics_server") else {}
         certificates |= metrics_certificates(name, address) if variables[name].get("node_metrics") else {}
         if can_enforce and name in node_names and "cluster_network_policy" not in variables[name]:
             subject = f"CN=system:netpol:{name},O=quorate:network-policies"
             certificates["/etc/kubernetes/kube-network-policies/client.crt"] = ExpectedCertificate("kubernetes", subject, CLIENT)
         store = variables[name].get("flannel_store", "kubernetes")
-        return certificates | (node_certificates(name, address, store=store) if name in node_names else {})
+        return certificates | (node_certificates(name, own, store=store) if name in node_names else {})
 
     return {name: host_certificates(name) for name in addresses}
 

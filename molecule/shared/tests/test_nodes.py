@@ -49,11 +49,13 @@ def test_only_dedicated_masters_are_tainted(nodes: Mapping[str, Any], group_host
     assert found == {name: [f"{MASTER}:NoSchedule"] if name in dedicated_masters else [] for name in nodes}
 
 
-def test_nodes_report_the_address_of_the_inventory(nodes: Mapping[str, Any], addresses: Mapping[str, str]) -> None:
+def test_nodes_report_the_address_of_the_inventory(
+    nodes: Mapping[str, Any], addresses: Mapping[str, str], variables: Mapping[str, Any]
+) -> None:
     internal = {
         name: [entry["address"] for entry in node["status"]["addresses"] if entry["type"] == "InternalIP"] for name, node in nodes.items()
     }
-    assert internal == {name: [addresses[name]] for name in nodes}
+    assert internal == {name: list(filter(None, [addresses[name], variables[name].get("node_address_ipv6")])) for name in nodes}
 
 
 def test_coredns_is_ready(api: Api) -> None:

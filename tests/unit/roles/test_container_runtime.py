@@ -19,10 +19,11 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
 ROOT = Path(__file__).resolve().parents[3]
 PACKAGES = _component_table.versions("1.37")
 PAUSE = {"archives": "registry.k8s.io/pause:3.10", "registry": "registry.k8s.io/pause@sha256:1"}
+NETWORK = {"pods": ["10.244.0.0/16"], "cni_directories": ["/opt/quorate/cni_plugins/1", "/opt/quorate/flannel_cni/1", "/opt/cni/bin"]}
 TOPOLOGY = {
     "binaries": {name: f"/opt/quorate/{name}/1" for name in PACKAGES},
     "versions": dict.fromkeys(PACKAGES, "1"),
-    "network": {"cni_directories": ["/opt/quorate/cni_plugins/1", "/opt/quorate/flannel_cni/1", "/opt/cni/bin"]},
+    "network": NETWORK,
     "images": {"pause": PAUSE},
     "hosts": {"w1": {"kinds": ["node"]}},
 }
@@ -34,6 +35,10 @@ CASES: dict[str, dict[str, Any]] = {
     **{name: {"container_runtime_name": name} for name in _component_table.RUNTIMES},
     "defaults": {},
     "archives": {"artifacts_images": "archives"},
+    "docker with dual stack": {
+        "container_runtime_name": "docker",
+        "cluster_topology": {**TOPOLOGY, "network": {**NETWORK, "pods": ["10.244.0.0/16", "fd00:10:244::/52"]}},
+    },
     "docker with settings": {
         "container_runtime_name": "docker",
         "container_runtime_config": {"log-opts": {"max-size": "1m"}},
@@ -112,6 +117,13 @@ def test_configuration_of_docker(components: dict[str, Components]) -> None:
     assert (config["bridge"], config["iptables"]) == ("none", False)
     assert "  --container-runtime-endpoint=unix:///run/cri-dockerd.sock \\" in found["cri-dockerd"].unit.splitlines()
     assert f"  --pod-infra-container-image={PAUSE['archives']} \\" in found["cri-dockerd"].unit.splitlines()
+
+
+def test_docker_reports_both_addresses_of_a_pod_only_with_dual_stack(components: dict[str, Components]) -> None:
+    single, dual = (components[case]["cri-dockerd"].unit for case in ("docker", "docker with dual stack"))
+    assert dual != single
+    assert dual.replace("  --ipv6-dual-stack \\\n", "") == single
+    assert "\\\n\n" not in single, "an empty line would end the command"
 
 
 @pytest.mark.parametrize(("runtime", "path"), [("containerd", "/etc/containerd/config.toml"), ("crio", "/etc/crio/crio.conf")])

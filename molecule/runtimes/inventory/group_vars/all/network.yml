@@ -1,0 +1,1 @@
+../../../../dual_stack/inventory/group_vars/all/network.yml
