@@ -1,5 +1,5 @@
 ---
-# Alerts of a cluster. docs/alerts.md has a section for each.
+# Alerts of a cluster. docs/alerts.md has a section for each. The playbook monitoring puts monitoring_runbook_url in its place.
 groups:
   - name: Hosts and components
     rules:
@@ -11,7 +11,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.job }} on {{ $labels.instance }} does not return its metrics."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#targetdown
+          runbook_url: docs/alerts.md#targetdown
       - alert: ComponentDown
         expr: >-
           quorate_component_active == 0
@@ -20,7 +20,7 @@ groups:
           severity: critical
         annotations:
           summary: "The unit {{ $labels.name }} on {{ $labels.instance }} is not active."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#componentdown
+          runbook_url: docs/alerts.md#componentdown
       - alert: HostMetricsStale
         expr: >-
           time() - node_textfile_mtime_seconds{file=~".*quorate.prom"} > 1800
@@ -29,7 +29,7 @@ groups:
           severity: warning
         annotations:
           summary: "The metrics of certificates, components and snapshots on {{ $labels.instance }} are old."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#hostmetricsstale
+          runbook_url: docs/alerts.md#hostmetricsstale
       - alert: DiskAlmostFull
         expr: >-
           node_filesystem_avail_bytes{fstype!~"tmpfs|overlay|squashfs"} / node_filesystem_size_bytes < 0.1
@@ -38,7 +38,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }} is more than 90 % full."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#diskalmostfull
+          runbook_url: docs/alerts.md#diskalmostfull
       - alert: ClockNotSynchronized
         expr: >-
           min_over_time(node_timex_sync_status[10m]) == 0 or abs(node_timex_offset_seconds) > 0.05
@@ -47,7 +47,7 @@ groups:
           severity: warning
         annotations:
           summary: "The clock of {{ $labels.instance }} is not synchronized."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#clocknotsynchronized
+          runbook_url: docs/alerts.md#clocknotsynchronized
       - alert: CertificateExpires
         expr: >-
           quorate_certificate_not_after_seconds - time() < 30 * 86400
@@ -56,7 +56,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.path }} on {{ $labels.instance }} expires in less than 30 days."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#certificateexpires
+          runbook_url: docs/alerts.md#certificateexpires
   - name: etcd
     rules:
       - alert: EtcdMemberDown
@@ -68,7 +68,7 @@ groups:
           severity: critical
         annotations:
           summary: "The member of {{ $labels.job }} on {{ $labels.instance }} does not answer."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#etcdmemberdown
+          runbook_url: docs/alerts.md#etcdmemberdown
       - alert: EtcdNoQuorum
         expr: >-
           sum by (job) (up{job=~"etcd|etcd-events"}) <= count by (job) (up) / 2 or max by (job) (etcd_server_has_leader) == 0
@@ -77,7 +77,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.job }} has no quorum. The API does not work."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#etcdnoquorum
+          runbook_url: docs/alerts.md#etcdnoquorum
       - alert: EtcdLeaderChanges
         expr: >-
           max(increase(etcd_server_leader_changes_seen_total[15m])) >= 4
@@ -86,7 +86,7 @@ groups:
           severity: warning
         annotations:
           summary: "etcd changes its leader often."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#etcdleaderchanges
+          runbook_url: docs/alerts.md#etcdleaderchanges
       - alert: EtcdDiskSlow
         expr: >-
           histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.5
@@ -95,7 +95,7 @@ groups:
           severity: warning
         annotations:
           summary: "The disk of etcd on {{ $labels.instance }} needs more than 0.5 s for a write."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#etcddiskslow
+          runbook_url: docs/alerts.md#etcddiskslow
       - alert: EtcdDatabaseFull
         expr: >-
           etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes > 0.8
@@ -104,7 +104,7 @@ groups:
           severity: warning
         annotations:
           summary: "The database of {{ $labels.job }} on {{ $labels.instance }} has used 80 % of its quota."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#etcddatabasefull
+          runbook_url: docs/alerts.md#etcddatabasefull
       - alert: EtcdSnapshotOld
         expr: >-
           absent(quorate_etcd_snapshot_time_seconds > time() - 86400)
@@ -113,7 +113,7 @@ groups:
           severity: warning
         annotations:
           summary: "The newest snapshot of etcd is older than 36 hours, or there is none."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#etcdsnapshotold
+          runbook_url: docs/alerts.md#etcdsnapshotold
       - alert: BackupOld
         expr: >-
           absent(quorate_backup_time_seconds > time() - 6 * 86400)
@@ -122,7 +122,7 @@ groups:
           severity: warning
         annotations:
           summary: "The last good backup is older than a week, or there is none."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#backupold
+          runbook_url: docs/alerts.md#backupold
       - alert: BackupWithoutKeys
         expr: >-
           max(quorate_backup_has_keys and quorate_backup_time_seconds == scalar(max(quorate_backup_time_seconds))) == 0
@@ -131,7 +131,7 @@ groups:
           severity: warning
         annotations:
           summary: "The last backup has no CAs and keys."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#backupwithoutkeys
+          runbook_url: docs/alerts.md#backupwithoutkeys
   - name: Control plane
     rules:
       - alert: ApiErrors
@@ -142,7 +142,7 @@ groups:
           severity: critical
         annotations:
           summary: "More than 3 % of the requests to the API fail."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#apierrors
+          runbook_url: docs/alerts.md#apierrors
       - alert: ApiSlow
         expr: >-
           histogram_quantile(0.99, sum by (le, verb)
@@ -152,7 +152,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.verb }} requests to the API take more than 1 s."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#apislow
+          runbook_url: docs/alerts.md#apislow
       - alert: WebhookFails
         expr: >-
           sum by (name) (rate(apiserver_admission_webhook_rejection_count{error_type="calling_webhook_error"}[5m])) > 0
@@ -161,7 +161,7 @@ groups:
           severity: critical
         annotations:
           summary: "The API refuses requests, because the webhook {{ $labels.name }} does not answer."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#webhookfails
+          runbook_url: docs/alerts.md#webhookfails
       - alert: AggregatedApiUnavailable
         expr: >-
           max by (name) (aggregator_unavailable_apiservice) == 1
@@ -170,7 +170,7 @@ groups:
           severity: warning
         annotations:
           summary: "The API {{ $labels.name }} is not available."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#aggregatedapiunavailable
+          runbook_url: docs/alerts.md#aggregatedapiunavailable
       - alert: AuditEventsLost
         expr: >-
           sum by (instance) (rate(apiserver_audit_error_total[5m])) > 0
@@ -179,7 +179,7 @@ groups:
           severity: warning
         annotations:
           summary: "The API server on {{ $labels.instance }} loses audit events."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#auditeventslost
+          runbook_url: docs/alerts.md#auditeventslost
       - alert: NoLeader
         expr: >-
           sum by (name) (leader_election_master_status{name=~"kube-scheduler|kube-controller-manager"}) == 0
@@ -188,7 +188,7 @@ groups:
           severity: critical
         annotations:
           summary: "No {{ $labels.name }} leads."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#noleader
+          runbook_url: docs/alerts.md#noleader
   - name: Nodes
     rules:
       - alert: NodesNotReady
@@ -199,7 +199,7 @@ groups:
           severity: critical
         annotations:
           summary: "Nodes of the zone {{ $labels.zone }} are not ready."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#nodesnotready
+          runbook_url: docs/alerts.md#nodesnotready
       - alert: PodsUnschedulable
         expr: >-
           max(scheduler_pending_pods{queue="unschedulable"}) > 0
@@ -208,7 +208,7 @@ groups:
           severity: warning
         annotations:
           summary: "No node fits for {{ $value }} pods."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#podsunschedulable
+          runbook_url: docs/alerts.md#podsunschedulable
       - alert: ServiceRulesStale
         expr: >-
           kubeproxy_sync_proxy_rules_last_queued_timestamp_seconds - kubeproxy_sync_proxy_rules_last_timestamp_seconds > 60
@@ -217,7 +217,7 @@ groups:
           severity: critical
         annotations:
           summary: "kube-proxy on {{ $labels.instance }} does not update the rules of Services."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#servicerulesstale
+          runbook_url: docs/alerts.md#servicerulesstale
       - alert: LoadBalancerLostMaster
         expr: >-
           haproxy_server_status{proxy="api-servers", state="UP"} == 0
@@ -226,4 +226,4 @@ groups:
           severity: warning
         annotations:
           summary: "The load balancer on {{ $labels.instance }} does not reach the API server of {{ $labels.server }}."
-          runbook_url: https://github.com/quorate/quorate.kubernetes/blob/main/docs/alerts.md#loadbalancerlostmaster
+          runbook_url: docs/alerts.md#loadbalancerlostmaster

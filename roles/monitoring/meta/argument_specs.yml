@@ -32,6 +32,12 @@ argument_specs:
         description:
           - Folder on the control node for the files of the playbook monitoring. By default C(monitoring) in the folder of the inventory.
         type: path
+      monitoring_runbook_url:
+        description:
+          - Where the readers of an alert find the page C(docs/alerts.md), such as its URL in your copy of the repository.
+          - The annotation C(runbook_url) of each alert is this value, C(#) and the name of the alert. By default the path in the installed collection.
+        type: str
+        default: ansible_collections/quorate/kubernetes/docs/alerts.md
       monitoring_pki_directory:
         description:
           - Folder of the CAs on the control node. They sign the client certificate of Prometheus. By default that of the role pki.

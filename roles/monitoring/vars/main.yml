@@ -50,14 +50,15 @@ __monitoring_ciphers:
 # On the control node. The kubeconfig has the certificate and key of Prometheus, and the CAs that it trusts.
 __monitoring_kubeconfig: "{{ monitoring_directory }}/monitoring.kubeconfig"
 __monitoring_user: "{{ lookup('ansible.builtin.file', __monitoring_kubeconfig) | from_yaml }}"
-__monitoring_rules: "{{ lookup('ansible.builtin.file', 'rules.yml') | from_yaml }}"
+__monitoring_rules_text: "{{ lookup('ansible.builtin.file', 'rules.yml') | replace('docs/alerts.md#', monitoring_runbook_url ~ '#') }}"
+__monitoring_rules: "{{ __monitoring_rules_text | from_yaml }}"
 __monitoring_credentials:
   ca.crt: "{{ __monitoring_user.clusters[0].cluster['certificate-authority-data'] | b64decode }}"
   client.crt: "{{ __monitoring_user.users[0].user['client-certificate-data'] | b64decode }}"
   client.key: "{{ __monitoring_user.users[0].user['client-key-data'] | b64decode }}"
 __monitoring_files:
   prometheus.yml: "{{ cluster_topology | quorate.kubernetes.prometheus_config | to_nice_yaml(indent=2, sort_keys=false) }}"
-  rules.yml: "{{ lookup('ansible.builtin.file', 'rules.yml') }}\n"
+  rules.yml: "{{ __monitoring_rules_text }}\n"
   dashboard.json: "{{ lookup('ansible.builtin.file', 'dashboard.json') }}\n"
   operator.yml: "{{ __monitoring_operator_objects | to_nice_yaml(indent=2, sort_keys=false) }}"
 __monitoring_operator_objects:

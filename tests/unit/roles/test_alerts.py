@@ -18,7 +18,7 @@ def test_each_alert_has_a_runbook() -> None:
     rules = [rule for group in yaml.safe_load(RULES.read_text(encoding="utf-8"))["groups"] for rule in group["rules"]]
     sections = re.findall(r"^### (.+)$", (ROOT / "docs/alerts.md").read_text(encoding="utf-8"), re.MULTILINE)
     assert [rule["alert"] for rule in rules] == sections
-    assert [rule["annotations"]["runbook_url"].rpartition("#")[2] for rule in rules] == [name.lower() for name in sections]
+    assert [rule["annotations"]["runbook_url"] for rule in rules] == [f"docs/alerts.md#{name.lower()}" for name in sections]
 
 
 def test_alerts_fire_as_expected(tmp_path: Path) -> None:
