@@ -176,6 +176,10 @@ bench-power: venv ## measure requests to the other API servers while a master of
 bench-joins: tested-binaries ## measure how long 200 simulated machines of a pool take to join at once (ARGS=number)
 	@PYTHONPATH=collections python -m tests.bench.joins $(ARGS)
 
+.PHONY: bench-waits
+bench-waits: integrated-binaries ## measure what membership changes of etcd and expulsions add to the waits that are required
+	@PYTHONPATH=collections python -m tests.bench.waits
+
 ##@ Development
 
 .PHONY: venv

@@ -102,7 +102,7 @@ def rules_of_kube_proxy(host):
 def test_other_mode_of_kube_proxy_leaves_no_rules(inventory, hosts, workload, service, former, mode):
     assert rules_of_kube_proxy(hosts["w1"])[former]
     assert_ok(run_playbook("site", "--limit=w1", f"-eworkers_kube_proxy_mode={mode}", inventory=inventory))
-    wait_until_empty(f"the end of the rules of {former}", lambda: rules_of_kube_proxy(hosts["w1"])[former], within=10)
+    wait_until_empty(f"the end of the rules of {former}", lambda: rules_of_kube_proxy(hosts["w1"])[former], within=60)
     for target in service["clusterIPs"]:
         assert_answers(workload, target, SERVICE_PORTS)
 

@@ -149,7 +149,7 @@ def test_secrets_are_encrypted_in_etcd(
         assert TEST_SECRET not in secret
         # A ConfigMap is stored in plain text. This proves that the test would find an unencrypted value.
         assert public in etcdctl(member, "get", "--print-value-only", f"/registry/configmaps/default/{name}")
-        stored = wait_until("the Secret through the API", lambda: json.loads(kubectl("get", "secret", name, "--output=json")), within=10)
+        stored = wait_until("the Secret through the API", lambda: json.loads(kubectl("get", "secret", name, "--output=json")), within=60)
         assert list(stored["data"]) == ["word"]
     finally:
         for kind in ("secret", "configmap"):

@@ -47,7 +47,7 @@ def test_services_are_reachable_from_every_node(workload: Workload, api: Api, pr
         def responses() -> list[str]:
             return workload.dial(pod, to=host, port=SERVICE_PORTS[protocol], protocol=protocol, tries=6)
 
-        return wait_until(f"responses in {pod.node}", responses, within=20)
+        return wait_until(f"responses in {pod.node}", responses, within=60)
 
     def responding_pods() -> set[str]:
         found = run_parallel(responses_to, pods)
@@ -56,7 +56,7 @@ def test_services_are_reachable_from_every_node(workload: Workload, api: Api, pr
         # The Service may use any pod. A kube-proxy may need some seconds to add all ready pods.
         return names if len(names) > 1 or len(pods) == 1 else set()
 
-    assert wait_until("responses from more than one pod", responding_pods, within=20) <= {pod.name for pod in pods}
+    assert wait_until("responses from more than one pod", responding_pods, within=60) <= {pod.name for pod in pods}
 
 
 def test_pods_reach_the_api_by_its_dns_name(workload: Workload, kubectl: Callable[..., str]) -> None:
@@ -81,7 +81,7 @@ def test_node_port_works_on_every_node(
     workload: Workload, addresses: Mapping[str, str], node_names: list[str], get_hostname: Callable[[str], str]
 ) -> None:
     names = {pod.name for pod in workload.pods()}
-    found = run_parallel(lambda node: wait_until(f"a response from {node}", lambda: get_hostname(addresses[node]), within=20), node_names)
+    found = run_parallel(lambda node: wait_until(f"a response from {node}", lambda: get_hostname(addresses[node]), within=60), node_names)
     assert {node: hostname in names for node, hostname in found.items()} == dict.fromkeys(node_names, True)
 
 

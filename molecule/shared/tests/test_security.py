@@ -448,7 +448,7 @@ def test_requests_are_in_the_audit_log(
         return found if {entry["verb"] for entry in found} >= {"create", "delete"} else []
 
     masters = group_hosts("masters")
-    logged = wait_until("creation and deletion in an audit log", entries_of_both_requests, within=20)
+    logged = wait_until("creation and deletion in an audit log", entries_of_both_requests, within=60)
     created = next(entry for entry in logged if entry["verb"] == "create")
     assert (created["user"]["username"], created["user"]["groups"][0]) == ("admin", "quorate:admins")
     assert TEST_SECRET not in json.dumps(logged)

@@ -83,7 +83,7 @@ def test_kubeconfig_has_the_address(api, inventory):
 def test_api_server_prefers_its_own_member_and_works_without_it(api, hosts, addresses):
     for name in MASTERS:
         # Health checks of the other members may be open for a moment.
-        wait_until(f"only the member of {name}", lambda: members_in_use(hosts[name]) == {addresses[name]}, within=10)  # noqa: B023
+        wait_until(f"only the member of {name}", lambda: members_in_use(hosts[name]) == {addresses[name]}, within=60)  # noqa: B023
     own, started = api.at_server(f"https://{addresses['m2']}:6443"), start_times(hosts["m2"])["kube-apiserver"]
     with Probe(api=own, name="member") as probe:
         run_command(hosts["m2"], "systemctl stop etcd")

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import dataclasses
 import re
-import statistics
-import time
 from collections.abc import Iterator
 from typing import Any
 
@@ -43,16 +41,18 @@ def status(user: _client.Client, path: str = "/api") -> int:
 
 
 @pytest.fixture
-def expelled(cluster: harness.Cluster) -> Iterator[float]:
-    """Expel the host x2 like the playbook remove. Return the seconds until the API server refuses its users."""
+def expelled(cluster: harness.Cluster) -> Iterator[None]:
+    """Expel the host x2 like the playbook remove, and accept it again afterwards.
+
+    The API server must notice the new file by itself. If it only read the file once a minute, one of the two waits would fail.
+    """
     host = client(cluster, "system:node:x2", "system:nodes")
     assert status(host) == 200
-    started = time.monotonic()
     harness.authorization_file(cluster.folder, expelled=("x2",))
-    harness.wait_for(lambda: status(host) != 200, description="the API server refuses the host", timeout=70)
-    yield time.monotonic() - started
+    harness.wait_for(lambda: status(host) != 200, description="the API server refuses the host", timeout=40)
+    yield
     harness.authorization_file(cluster.folder)
-    harness.wait_for(lambda: status(host) == 200, description="the API server accepts the host again", timeout=70)
+    harness.wait_for(lambda: status(host) == 200, description="the API server accepts the host again", timeout=40)
 
 
 def reloads(cluster: harness.Cluster) -> dict[str, int]:
@@ -61,8 +61,8 @@ def reloads(cluster: harness.Cluster) -> dict[str, int]:
     return {word: int(count) for word, count in found}
 
 
-def test_only_the_expelled_host_is_refused(cluster: harness.Cluster, expelled: float) -> None:
-    assert expelled < 5
+@pytest.mark.usefixtures("expelled")
+def test_only_the_expelled_host_is_refused(cluster: harness.Cluster) -> None:
     assert reloads(cluster).get("failure", 0) == 0
     assert reloads(cluster)["success"] >= 1
     refused = {**_authorization.users("x2"), _authorization.FORMER_USER: ""}
@@ -72,22 +72,9 @@ def test_only_the_expelled_host_is_refused(cluster: harness.Cluster, expelled: f
     for user, group in _authorization.users("x1").items():
         assert status(client(cluster, user, group)) == 200, user
     assert status(client(cluster, "x2")) == 200, "a user with the same name as the host was refused"
-
-
-def test_requests_are_refused_quickly(cluster: harness.Cluster, expelled: float) -> None:
-    def median_seconds(user: _client.Client) -> float:
-        times = []
-        for _number in range(50):
-            started = time.monotonic()
-            status(user)
-            times.append(time.monotonic() - started)
-        return statistics.median(times)
-
-    refused = median_seconds(client(cluster, "system:node:x2", "system:nodes"))
-    others = median_seconds(client(cluster, "system:node:x1", "system:nodes"))
-    print(f"refused after {expelled:.2f} s; a request of the host takes {refused * 1000:.1f} ms, of another {others * 1000:.1f} ms")
-    assert refused < 0.1
-    assert others < 0.1
+    metrics = cluster.client().text("/metrics")
+    assert "apiserver_authorization_match_condition_evaluation_errors_total{" in metrics
+    assert "apiserver_authorization_webhook_evaluations_total{" not in metrics, "a request waited for the webhook, which is unreachable"
 
 
 def pod(name: str) -> dict[str, Any]:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import time
 from typing import Any
 
 import pytest
@@ -102,12 +101,11 @@ def test_readiness_of_installed_components(host: Host, server: Server) -> None:
 
 
 def test_process_that_ignores_sigterm_is_killed(host: Host) -> None:
-    stubborn = "[Service]\nExecStart=/bin/sh -c 'trap \"\" TERM; while :; do sleep 1; done'\nTimeoutStopSec=90\n[Install]\nWantedBy=multi-user.target\n"
+    """systemd itself would never kill it."""
+    stubborn = "[Service]\nExecStart=/bin/sh -c 'trap \"\" TERM; while :; do sleep 1; done'\nTimeoutStopSec=infinity\n[Install]\nWantedBy=multi-user.target\n"
     host.apply({"name": "stubborn", "unit": stubborn})
     assert host.unit("stubborn", "ActiveState") == ("active",)
-    started = time.monotonic()
     host.apply({"name": "stubborn", "state": "absent", "stop_timeout": 1})
-    assert time.monotonic() - started < 60
     assert host.unit("stubborn", "ActiveState") != ("deactivating",)
     assert host.ssh("pgrep -f '[t]rap .* TERM' || echo none") == "none"
 

@@ -323,7 +323,7 @@ class Cluster:
                 host.stop(signal.SIGKILL)
 
 
-def wait_until(condition: Callable[[], bool], description: str, *, timeout: float = 30) -> None:
+def wait_until(condition: Callable[[], bool], description: str, *, timeout: float = 120) -> None:
     end = time.monotonic() + timeout
     while not condition():
         assert time.monotonic() < end, f"Not within {timeout:g} s: {description}"

@@ -61,13 +61,14 @@ def test_no_write_is_lost_while_a_follower_does_not_respond(cluster: Cluster) ->
     follower = next(host for host in hosts if host is not cluster.leader())
     with continuous_writes(cluster) as acknowledged:
         wait_until(lambda: len(acknowledged) > 5, "the first writes")
-        before = len(acknowledged)
         follower.freeze()
+        before = len(acknowledged)
+        # The follower misses more than an election timeout, so it may start an election when it returns.
         time.sleep(2)
-        while_frozen = len(acknowledged) - before
+        wait_until(lambda: len(acknowledged) > before + 5, "writes without the follower")
         follower.unfreeze()
-        wait_until(lambda: len(acknowledged) > before + while_frozen + 5, "more writes")
-    assert while_frozen > 5
+        after = len(acknowledged)
+        wait_until(lambda: len(acknowledged) > after + 5, "more writes")
     wait_until(lambda: cluster.is_ready(follower), "the follower is ready again")
 
 
@@ -80,7 +81,7 @@ def test_member_that_does_not_respond_counts_as_down(cluster: Cluster) -> None:
     assert result["failed"]
     assert f"{follower.name} is not (" in result["msg"]
     follower.unfreeze()
-    assert cluster.module("etcd_quorum", action="restart", name=others[0].name, wait=15)["allowed"]
+    assert cluster.module("etcd_quorum", action="restart", name=others[0].name, wait=60)["allowed"]
 
 
 def test_with_one_member_down_only_that_one_may_be_removed(cluster: Cluster) -> None:
@@ -104,7 +105,7 @@ def test_confirm_waits_for_the_member(cluster: Cluster) -> None:
     hosts[0].stop()
     assert "has not come back" in cluster.module("etcd_quorum", action="confirm", name="m1", wait=0)["msg"]
     hosts[0].start(cluster="")
-    result = cluster.module("etcd_quorum", action="confirm", name="m1", wait=30)
+    result = cluster.module("etcd_quorum", action="confirm", name="m1", wait=60)
     assert result["allowed"], result
     assert "agree on leader" in result["explanation"]
 

@@ -65,7 +65,7 @@ def ahead(cluster: Cluster, folder: Path, *, version: str = NEWER) -> tuple[Pki,
 def restart_in_turn(cluster: Cluster, hosts: list[Host]) -> None:
     """Restart members with the checks of the playbooks."""
     for host in hosts:
-        allowed = cluster.module("etcd_quorum", action="restart", name=host.name, via=host, transfer_leadership=True, wait=30)
+        allowed = cluster.module("etcd_quorum", action="restart", name=host.name, via=host, transfer_leadership=True, wait=60)
         assert allowed["allowed"], allowed
         host.stop()
         host.start()

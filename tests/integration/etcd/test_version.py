@@ -17,7 +17,7 @@ def change_version(cluster: Cluster, version: str) -> list[str]:
         host.stop()
         host.version = version
         host.start()
-        assert cluster.module("etcd_quorum", action="confirm", name=name, wait=30)["allowed"]
+        assert cluster.module("etcd_quorum", action="confirm", name=name, wait=60)["allowed"]
         order.append(name)
     return order
 
@@ -58,7 +58,7 @@ def test_incomplete_upgrade_is_rolled_back(cluster: Cluster) -> None:
     first.stop()
     first.version = NEWER
     first.start()
-    assert cluster.module("etcd_quorum", action="confirm", name=first.name, wait=30)["allowed"]
+    assert cluster.module("etcd_quorum", action="confirm", name=first.name, wait=60)["allowed"]
     downgrade = cluster.module("etcd_version", target=OLDER)
     assert (downgrade["kind"], downgrade["plan"], downgrade["order"]) == ("downgrade", [], [first.name]), downgrade
     assert change_version(cluster, OLDER) == [first.name]

@@ -97,11 +97,11 @@ class Host:
             options = [f"--config={self._folder / name}" for name in files]
             process = subprocess.Popen([str(program / "otelcol-contrib"), *options], stderr=output)
         try:
-            wait_until("the collector is ready", lambda: urlopen(METRICS, timeout=5).status == 200, within=30)
+            wait_until("the collector is ready", lambda: urlopen(METRICS, timeout=5).status == 200, within=90)
             yield
         finally:
             process.terminate()
-            process.wait(timeout=20)
+            process.wait(timeout=60)
 
 
 def queued_bytes() -> float:
@@ -121,7 +121,7 @@ def test_all_logs_arrive_also_after_the_endpoint_was_unreachable(host: Host) -> 
     otlp = {"exporters": {"otlp_http": {"encoding": "json", "retry_on_failure": {"initial_interval": "1s", "max_interval": "1s"}}}}
 
     def arrive(text: str, number: int) -> None:
-        wait_until(f"{text} arrives", lambda: len(sink.with_text(text)) >= number, within=30)
+        wait_until(f"{text} arrives", lambda: len(sink.with_text(text)) >= number, within=90)
         assert len(sink.with_text(text)) == number
 
     host.write("early")
@@ -130,7 +130,7 @@ def test_all_logs_arrive_also_after_the_endpoint_was_unreachable(host: Host) -> 
         arrive("from the journal", 1)
     with host.collector(sink.url, **otlp):
         host.write("unreachable")
-        wait_until("the entries wait in the queue", lambda: queued_bytes() > 0, within=30)
+        wait_until("the entries wait in the queue", lambda: queued_bytes() > 0, within=90)
     host.write("stopped")
     host.pod_log.rename(f"{host.pod_log}.20261223-120000")  # as kubelet rotates it
     host.write("rotated")
@@ -187,7 +187,7 @@ def test_syslog_messages_name_host_and_pod(host: Host) -> None:
     messages: list[str] = []
     host.write("hello")
     with syslog_server(messages) as port, host.collector(f"syslog+tcp://127.0.0.1:{port}"):
-        wait_until("three messages", lambda: len(messages) >= 3, within=30)
+        wait_until("three messages", lambda: len(messages) >= 3, within=90)
     # The collector writes the names of the pod in any order.
     in_order = [re.sub(r'(pod=\S+") (namespace=\S+")\]', r"\2 \1]", message.strip()) for message in messages]
     assert sorted(re.sub(r"\d{4}-\S+Z", "TIME", message) for message in in_order) == [

@@ -12,6 +12,7 @@ import pytest
 
 from tests.cluster.api import Response
 from tests.cluster.probe import ProbeProcess
+from tests.cluster.wait import wait_until
 
 
 class FakeServer:
@@ -54,33 +55,29 @@ def probe(server: FakeServer) -> ProbeProcess:
 
 
 def wait(running_probe: ProbeProcess, *, writes: int) -> None:
-    end = time.monotonic() + 20
-    while len(running_probe.fetch_result().acknowledged_writes) < writes:
-        assert time.monotonic() < end, running_probe.result
-        time.sleep(0.01)
+    wait_until(f"{writes} writes", lambda: len(running_probe.fetch_result().acknowledged_writes) >= writes, within=120, every=0.01)
 
 
 @pytest.mark.parametrize("loses_first_object", [False, True])
 def test_results_are_available_during_and_after_the_probe(*, loses_first_object: bool) -> None:
     with probe(FakeServer(loses_first_object=loses_first_object)) as running_probe:
         wait(running_probe, writes=5)
-        assert running_probe.result.reads
+        wait_until("a read", lambda: running_probe.fetch_result().reads, within=120, every=0.01)
     assert len(running_probe.result.acknowledged_writes) >= 5
     assert running_probe.result.failed == []
     assert running_probe.result.lost == (running_probe.result.acknowledged_writes[:1] if loses_first_object else [])
 
 
 def test_longest_gap_between_writes_is_measured() -> None:
+    began = time.monotonic()
     with probe(FakeServer(third_write_seconds=0.5)) as running_probe:
         wait(running_probe, writes=5)
-    assert 0.5 <= running_probe.result.longest_gap < 5
+    assert 0.5 <= running_probe.result.longest_gap <= time.monotonic() - began
 
 
 def test_failed_requests_are_reported() -> None:
     with probe(FakeServer(max_requests=20)) as running_probe:
-        wait(running_probe, writes=1)
-        time.sleep(0.5)
-    assert running_probe.result.failed
+        wait_until("a failed request", lambda: running_probe.fetch_result().failed, within=120, every=0.01)
     assert all("503 unavailable" in problem for problem in running_probe.result.failed)
 
 

@@ -60,7 +60,7 @@ def events(source: ModuleType, count: int, **args: Any) -> list[dict[str, Any]]:
         queue: asyncio.Queue[dict[str, Any]] = asyncio.Queue()
         task = asyncio.create_task(source.main(queue, {"every": 0.01, **args}))
         try:
-            return [await asyncio.wait_for(queue.get(), timeout=20) for _number in range(count)]
+            return [await asyncio.wait_for(queue.get(), timeout=50) for _number in range(count)]
         finally:
             task.cancel()
             await asyncio.gather(task, return_exceptions=True)

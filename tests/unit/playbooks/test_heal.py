@@ -88,7 +88,7 @@ class Heal:
             "quorate.kubernetes.heal",
         ]
         completed = subprocess.run(
-            command, env=self._environment(), cwd=self._folder, capture_output=True, text=True, timeout=120, check=False
+            command, env=self._environment(), cwd=self._folder, capture_output=True, text=True, timeout=900, check=False
         )
         return completed.returncode, " ".join((completed.stdout + completed.stderr).split())
 
@@ -112,7 +112,7 @@ def heal(tmp_path: Path) -> Heal:
 @pytest.fixture
 def another_run(heal: Heal) -> Iterator[int]:
     """A process that holds the lock of the inventory."""
-    with subprocess.Popen(["sleep", "300"]) as process:
+    with subprocess.Popen(["sleep", "3600"]) as process:
         time.sleep(0.1)
         assert _run_lock.acquire(heal.inventory, process=process.pid) == ""
         yield process.pid

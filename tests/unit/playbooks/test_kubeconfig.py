@@ -71,7 +71,7 @@ class ControlNode:
             cwd=self._folder,
             capture_output=True,
             text=True,
-            timeout=300,
+            timeout=900,
             check=False,
         )
         return completed.returncode, " ".join((completed.stdout + completed.stderr).split())

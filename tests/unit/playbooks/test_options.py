@@ -33,7 +33,7 @@ def run(tmp_path):
     def run_playbook(*arguments, plays=()):
         (tmp_path / "own.yml").write_text(json.dumps(plays), encoding="utf-8")
         command = [sys.executable, "-m", "ansible", "playbook", "-i", "hosts.json", *arguments]
-        done = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, timeout=300, check=False)
+        done = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, timeout=900, check=False)
         return done.returncode, " ".join((done.stdout + done.stderr).split())
 
     return run_playbook

@@ -101,7 +101,7 @@ def run(folder, common):
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
     environment |= {"ANSIBLE_COLLECTIONS_PATH": str(folder), "ANSIBLE_NOCOLOR": "1", "APPLIED": str(folder / "applied.json")}
     command = [sys.executable, "-m", "ansible", "playbook", "-vvv", "--diff", "-i", "inventory/hosts.yml", "--limit=m1", "play.yml"]
-    done = subprocess.run(command, env=environment, cwd=folder, capture_output=True, text=True, timeout=300, check=False)
+    done = subprocess.run(command, env=environment, cwd=folder, capture_output=True, text=True, timeout=900, check=False)
     return done.returncode, done.stdout + done.stderr
 
 

@@ -163,7 +163,6 @@ def reboot(tmp_path: Path) -> Callable[..., Run]:
         "ansible_connection": "fake",
         "ansible_python_interpreter": "/usr/bin/python3",
         "etcd_snapshot_destination": "",
-        "reboot_timeout": 2,
         "workers_batch": 2,
     }
     groups = {
@@ -220,7 +219,7 @@ def reboot(tmp_path: Path) -> Callable[..., Run]:
             capture_output=True,
             text=True,
             check=False,
-            timeout=300,
+            timeout=900,
         )
         log = (plugins / "log").read_text(encoding="utf-8").splitlines()
         return Run(done.returncode, " ".join((done.stdout + done.stderr).split()), log)
@@ -259,7 +258,7 @@ def test_other_api_servers_are_checked_even_if_this_one_was_down(reboot: Callabl
 
 
 def test_run_stops_at_a_host_that_does_not_come_back(reboot: Callable[..., Run]) -> None:
-    run = reboot(lost="m3")
+    run = reboot("--extra-vars=reboot_timeout=2", lost="m3")
     assert run.code != 0
     assert run.reboots == ["m3"]
     assert "m3: The reboot failed: Timed out waiting for last boot time check (timeout=2)" in run.output

@@ -127,7 +127,7 @@ class Status:
             cwd=self._folder,
             capture_output=True,
             text=True,
-            timeout=240,
+            timeout=900,
             check=False,
         )
         return done.returncode, done.stdout + done.stderr

@@ -27,5 +27,5 @@ def test_alerts_fire_as_expected(tmp_path: Path) -> None:
         pytest.skip("promtool is missing: run 'make test-packages', or install Debian's package prometheus")
     shutil.copy(RULES, tmp_path)
     shutil.copy(Path(__file__).with_name("alerts.yml"), tmp_path)
-    done = subprocess.run([promtool, "test", "rules", "alerts.yml"], cwd=tmp_path, capture_output=True, text=True, check=False, timeout=120)
+    done = subprocess.run([promtool, "test", "rules", "alerts.yml"], cwd=tmp_path, capture_output=True, text=True, check=False, timeout=900)
     assert done.returncode == 0, done.stdout + done.stderr

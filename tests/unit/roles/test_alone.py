@@ -34,7 +34,7 @@ def run(folder: Path, plays: list[dict[str, Any]], *arguments: str) -> subproces
         stdin=subprocess.DEVNULL,
         capture_output=True,
         text=True,
-        timeout=300,
+        timeout=900,
         check=False,
     )
 

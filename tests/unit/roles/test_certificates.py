@@ -1,10 +1,9 @@
-"""The certificates of the role pki for whole clusters: random inventories, malformed names, and the CPU time on the control node."""
+"""The certificates of the role pki for whole clusters: random inventories, malformed names, and the work on the control node."""
 
 from __future__ import annotations
 
 import random
 import string
-import time
 from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
@@ -197,16 +196,14 @@ def test_malformed_name_in_a_certificate_is_an_error(malformation: str) -> None:
         assert str(error.value) == f"Certificate /etc/x.crt: dns cannot be {name.lower()!r}."
 
 
-# --- CPU time ----------------------------------------------------------------------------------------------------------
+# --- work on the control node ------------------------------------------------------------------------------------------
 
 
-def test_certificates_of_five_hosts_need_little_cpu_time(tmp_path: Path) -> None:
+def test_control_node_makes_no_key_for_a_host(tmp_path: Path) -> None:
     """Hosts make their keys themselves, and the control node only signs. With RSA keys of its own it would need many seconds."""
     topology = _topology.topology(inventory({"masters": ["m1", "m2", "m3"], "workers": ["w1", "w2"]})).as_fact()
     definitions = {host: certificates_of(host, topology) for host in topology["hosts"]}
     control_node = ControlNode(tmp_path, asked_names=["x"])
-    begin = time.process_time()
-    signed = [certificate for host, certificates in definitions.items() for certificate in control_node.signed(host, certificates)]
-    used = time.process_time() - begin
+    with mock.patch.object(_x509, "make_key", side_effect=AssertionError("the control node made a key")):
+        signed = [certificate for host, certificates in definitions.items() for certificate in control_node.signed(host, certificates)]
     assert len(signed) > 50
-    assert used < 1

@@ -134,7 +134,7 @@ class Playbook:
         ]
         environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
         environment.update(ANSIBLE_CONFIG=str(self._folder / "ansible.cfg"), ANSIBLE_FORCE_COLOR="0", ANSIBLE_NOCOLOR="1")
-        completed = subprocess.run(command, env=environment, cwd=self._folder, capture_output=True, text=True, timeout=120, check=False)
+        completed = subprocess.run(command, env=environment, cwd=self._folder, capture_output=True, text=True, timeout=900, check=False)
         return Run(completed.returncode, completed.stdout + completed.stderr, (self._folder / "connection/connected").exists())
 
 

@@ -39,7 +39,7 @@ def playbook_run(tmp_path_factory: pytest.TempPathFactory) -> tuple[dict[str, An
         capture_output=True,
         text=True,
         check=False,
-        timeout=120,
+        timeout=900,
     )
     assert completed.returncode == 0, completed.stdout + completed.stderr
     run = json.loads((folder / "counts.jsonl").read_text(encoding="utf-8"))

@@ -11,24 +11,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _c
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import Cluster, EtcdError, Health, Member, Status
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
 from ansible_collections.quorate.kubernetes.plugins.modules import etcd_member
+from tests.clock import Clock
 
 MEMBERS = tuple(Member(number, f"m{number}", (f"p{number}",), (f"c{number}",)) for number in (1, 2))
 STATUS = Status(identity=1, version="3.7.3", storage="", leader=1, term=2, index=1, size=1, used=1, quota=1, learner=False)
 HEALTHY = Health(live=True, ready=True, status=STATUS)
 UNHEALTHY = Health(live=False, ready=False, cause="connection refused")
-
-
-class Clock:
-    """Replaces the module time. It advances only during a sleep, so a busy machine does not change the result."""
-
-    def __init__(self) -> None:
-        self._now = 0.0
-
-    def monotonic(self) -> float:
-        return self._now
-
-    def sleep(self, seconds: float) -> None:
-        self._now += seconds
 
 
 class FakeClient:
@@ -46,12 +34,19 @@ class FakeClient:
             raise EtcdError("No member of etcd answers through the quorum.")
         return Cluster(1, MEMBERS, {1: HEALTHY, 2: state})
 
+    wait_for = _client.EtcdClient.wait_for
 
-def member(client: FakeClient, monkeypatch: pytest.MonkeyPatch, *, timeout: float) -> etcd_member.EtcdMember:
+    def retry(self, *_arguments: Any, **_options: Any) -> None:
+        """etcd accepts the change at once."""
+
+
+def member(
+    client: FakeClient, monkeypatch: pytest.MonkeyPatch, *, timeout: float, members: list[str] | None = None
+) -> etcd_member.EtcdMember:
     monkeypatch.setattr(_client, "POLL_SECONDS", 0.005)
     monkeypatch.setattr(_host, "time", client.clock)
     connection = dict.fromkeys(("endpoint", "ca", "certificate", "key", "etcdctl"), "")
-    params: dict[str, Any] = {**connection, "endpoints": [], "timeout": timeout}
+    params: dict[str, Any] = {**connection, "endpoints": [], "timeout": timeout, "members": members}
     module = etcd_member.EtcdMember(params)
     module._client = client  # type: ignore[assignment]
     return module
@@ -69,6 +64,21 @@ def test_last_voter_must_be_ready_once(monkeypatch: pytest.MonkeyPatch) -> None:
     client = FakeClient(UNHEALTHY, HEALTHY)
     member(client, monkeypatch, timeout=5)._settle("m2", 0)
     assert len(client.requests) == 2
+
+
+@pytest.mark.parametrize(
+    ("members", "seconds"),
+    [
+        pytest.param(["m1", "m2", "m3"], 5, id="another member follows"),
+        pytest.param(None, 5, id="another member may follow"),
+        pytest.param(["m1", "m2"], 0, id="last member"),
+    ],
+)
+def test_promotion_waits_only_as_long_as_etcd_requires(monkeypatch: pytest.MonkeyPatch, members: list[str] | None, seconds: float) -> None:
+    """etcd accepts a membership change only after all voters have been connected for 5 s."""
+    client = FakeClient(HEALTHY)
+    member(client, monkeypatch, timeout=60, members=members)._promote(2)
+    assert client.clock.monotonic() == pytest.approx(seconds, abs=0.01)
 
 
 @pytest.mark.parametrize(

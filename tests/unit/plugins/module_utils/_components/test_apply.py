@@ -10,7 +10,8 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _apply, _model, _observe, _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _units
+from tests.clock import Clock
 
 
 def restarted_component(monkeypatch: pytest.MonkeyPatch, *, problems: list[str], states: list[tuple[str, bool]]) -> _apply.ComponentOnHost:
@@ -29,6 +30,8 @@ def restarted_component(monkeypatch: pytest.MonkeyPatch, *, problems: list[str],
     component._component = SimpleNamespace(name="web", ready=SimpleNamespace(timeout=0.5), service="web.service")
     component._why_not_running = repeat_last(states)
     component.started_at, component.facts, component.restarted = 0.0, SimpleNamespace(unit=SimpleNamespace(process=0)), {}
+    monkeypatch.setattr(_host, "time", clock := Clock())
+    monkeypatch.setattr(_apply, "time", clock)
     monkeypatch.setattr(_apply, "READINESS_POLL_SECONDS", 0.01)
     monkeypatch.setattr(_observe, "why_not_ready", repeat_last(problems))
     monkeypatch.setattr(_units, "journal_tail", lambda _unit: "")

@@ -149,7 +149,7 @@ def test_facts_include_obsolete_files_without_a_record(tmp_path: Path, web: Comp
 @pytest.fixture
 def process() -> Iterator[subprocess.Popen[bytes]]:
     with subprocess.Popen(["sleep", "60"], env={"QUORATE_INPUTS": "0123"}) as running:
-        assert _host.wait_until(lambda: "QUORATE_INPUTS" in _processes.environment(running.pid), timeout=5, poll=0.01)
+        assert _host.wait_until(lambda: "QUORATE_INPUTS" in _processes.environment(running.pid), timeout=60, poll=0.01)
         yield running
         running.kill()
 
@@ -161,16 +161,16 @@ def test_inputs_are_read_from_the_process_not_from_the_drop_in(
     Path(web.inputs_path).write_text(_model.inputs_file(web, "4567").content)
     unit = _observe.facts_of(web, _files.Digests()).unit
     assert (unit.inputs, unit.process) == ("0123", True)
-    assert 0 <= time.time() - unit.started < 10
+    assert unit.started == pytest.approx(_processes.started(process.pid), abs=100)
 
 
 @pytest.mark.parametrize(
     ("active", "ended", "inputs"),
     [
-        pytest.param("active", 5, "4567", id="drop-in older than the start"),
+        pytest.param("active", 500, "4567", id="drop-in older than the start"),
         pytest.param("active", -5, "", id="drop-in newer than the start"),
-        pytest.param("failed", 5, "", id="failed"),
-        pytest.param("inactive", 5, "", id="inactive"),
+        pytest.param("failed", 500, "", id="failed"),
+        pytest.param("inactive", 500, "", id="inactive"),
     ],
 )
 def test_inputs_of_a_finished_oneshot_unit(web: Component, systemctl: Systemctl, active: str, ended: float, inputs: str) -> None:
@@ -277,7 +277,7 @@ def test_readiness_condition_of_an_object(monkeypatch: pytest.MonkeyPatch, respo
 
 def test_host_and_control_node_make_the_same_plan(web: Component, systemctl: Systemctl) -> None:
     """The host plans from its own facts, the control node from the observation that the host sent."""
-    systemctl(ActiveState="active", UnitFileState="enabled", MainPID=0, ActiveEnterTimestampMonotonic=monotonic_timestamp(5))
+    systemctl(ActiveState="active", UnitFileState="enabled", MainPID=0, ActiveEnterTimestampMonotonic=monotonic_timestamp(500))
     record("web", {**_observe.record_of(web), "replaced": "abc"})
     (Path(web.files[0].path)).write_text("altered")
     on_host = _observe.facts_of(web, _files.Digests())

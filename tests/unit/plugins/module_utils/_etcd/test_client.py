@@ -12,8 +12,9 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import Cluster, EtcdError, Health, Member, Status
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _http
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _http
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._http import Answer
+from tests.clock import Clock
 
 URL = "https://192.0.2.1:2379"
 VOTER, LEARNER = Member(1, "m1", (), (URL,)), Member(1, "m1", (), (URL,), learner=True)
@@ -85,7 +86,7 @@ def client_with_responses(monkeypatch: pytest.MonkeyPatch, responses: list[str])
         raise EtcdError(f"'etcdctl' failed: {response}.")
 
     monkeypatch.setattr(client, "control", control)
-    monkeypatch.setattr(_client, "POLL_SECONDS", 0.001)
+    monkeypatch.setattr(_host, "time", Clock())
     return client, calls
 
 
@@ -93,6 +94,7 @@ def test_retry_repeats_after_a_transient_error(monkeypatch: pytest.MonkeyPatch) 
     client, calls = client_with_responses(monkeypatch, ["etcdserver: unhealthy cluster", "etcdserver: unhealthy cluster", "OK"])
     assert client.retry(["member", "add"], timeout=5) == "OK"
     assert calls == ["member add"] * 3
+    assert _host.time.monotonic() <= 1, "a change waits longer than etcd requires"
 
 
 def test_retry_stops_if_the_change_succeeded_despite_a_timeout(monkeypatch: pytest.MonkeyPatch) -> None:

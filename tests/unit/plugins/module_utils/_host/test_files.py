@@ -107,7 +107,7 @@ def old_file(tmp_path: Path) -> Path:
     """A file whose last change is older than the resolution of file timestamps."""
     file = tmp_path / "file"
     file.write_bytes(b"a")
-    assert _host.wait_until(lambda: time.time_ns() - file.stat().st_ctime_ns > 60_000_000, timeout=2, poll=0.01)
+    assert _host.wait_until(lambda: time.time_ns() - file.stat().st_ctime_ns > 60_000_000, timeout=60, poll=0.01)
     return file
 
 

@@ -2,14 +2,21 @@
 
 from __future__ import annotations
 
+import itertools
 import signal
 import sys
-import time
 
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import HostError
+from tests.clock import Clock
+
+
+@pytest.fixture
+def clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
+    monkeypatch.setattr(_host, "time", fake := Clock())
+    return fake
 
 
 def python(code: str) -> list[str]:
@@ -69,32 +76,27 @@ def test_long_error_output_is_truncated_at_its_start() -> None:
         pytest.param([True], 0, True, 1, id="success without a timeout"),
     ],
 )
+@pytest.mark.usefixtures("clock")
 def test_wait_until(results: list[bool], timeout: float, expected: bool, calls: int) -> None:
     remaining = list(results)
     assert _host.wait_until(lambda: remaining.pop(0), timeout=timeout, poll=0.001) is expected
     assert len(results) - len(remaining) == calls
 
 
-def test_wait_until_a_condition_lasts() -> None:
-    results, started = [True, False], time.monotonic()
-    last_failure = 0.0
-
-    def holds() -> bool:
-        nonlocal last_failure
-        result = results.pop(0) if results else True
-        last_failure = last_failure if result else time.monotonic()
-        return result
-
-    assert _host.wait_until(holds, timeout=5, poll=0.01, lasting=0.05)
-    assert last_failure > started
-    assert time.monotonic() - last_failure >= 0.05
-    assert not _host.wait_until(lambda: True, timeout=0.05, poll=0.01, lasting=5)
-
-
-def test_wait_until_has_a_timeout() -> None:
-    started = time.monotonic()
-    assert _host.wait_until(lambda: False, timeout=0.05, poll=0.01) is False
-    assert 0.05 <= time.monotonic() - started < 5
+@pytest.mark.parametrize(
+    ("results", "lasting", "expected", "seconds"),
+    [
+        pytest.param([True], 0, True, 0, id="no sleep after a success"),
+        pytest.param([False], 0, False, 10, id="timeout"),
+        pytest.param([True], 3, True, 3, id="lasts"),
+        pytest.param([True, False, True], 3, True, 5, id="lasts after a break"),
+        pytest.param([True], 11, False, 10, id="does not last before the timeout"),
+    ],
+)
+def test_end_of_a_wait(clock: Clock, results: list[bool], lasting: float, expected: bool, seconds: float) -> None:
+    answers = itertools.chain(results, itertools.repeat(results[-1]))
+    assert _host.wait_until(lambda: next(answers), timeout=10, poll=1, lasting=lasting) is expected
+    assert clock.monotonic() == seconds
 
 
 def test_wait_until_can_be_interrupted() -> None:

@@ -26,13 +26,16 @@ def process(tmp_path: Path) -> Iterator[subprocess.Popen[bytes]]:
 
 def test_environment_of_a_process(process: subprocess.Popen[bytes]) -> None:
     # Between fork and exec, a process has the environment of its parent.
-    assert _host.wait_until(lambda: _processes.environment(process.pid) == {"QUORATE_INPUTS": "abc=d", "EMPTY": ""}, timeout=5, poll=0.01)
+    assert _host.wait_until(lambda: _processes.environment(process.pid) == {"QUORATE_INPUTS": "abc=d", "EMPTY": ""}, timeout=60, poll=0.01)
 
 
-def test_start_time_of_a_process(process: subprocess.Popen[bytes]) -> None:
-    started = _processes.started(process.pid)
+def test_start_time_of_a_process() -> None:
+    before = time.time()
+    with subprocess.Popen(["cat"], stdin=subprocess.PIPE) as running:
+        started = _processes.started(running.pid)
     assert started is not None
-    assert 0 <= time.time() - started < 10
+    # The kernel counts in ticks.
+    assert before - 1 <= started <= time.time()
     own_start = _processes.started(os.getpid())
     assert own_start is not None
     assert own_start < started

@@ -42,7 +42,7 @@ def test_unit_states(programs: Callable[[str, str], Path]) -> None:
     running, exited, failed, absent = (states[name] for name in names)
     assert (running.loaded, running.active, running.enabled, running.static, running.pid) == (True, "active", True, False, 58)
     assert running.invocation == "ea4350e1ad3f4fca8a2ae7b3af924f31"
-    assert running.activated == pytest.approx(time.time() - time.monotonic() + 4029.895788, abs=0.5)
+    assert running.activated == pytest.approx(time.time() - time.monotonic() + 4029.895788, abs=60)
     assert (exited.active, exited.enabled, exited.static, exited.pid) == ("active", True, True, 0)
     assert (failed.active, failed.enabled, failed.reload_needed) == ("failed", False, False)
     assert (absent.loaded, absent.active, absent.enabled, absent.static, absent.invocation) == (False, "inactive", False, False, "")

@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _drain_apply, _drain_plan
+from tests.clock import Clock
 
 NODE = {"metadata": {"name": "w1"}, "status": {"conditions": [{"type": "Ready", "status": "True"}]}}
 UNREACHABLE = {"metadata": {"name": "w1"}, "status": {"conditions": [{"type": "Ready", "status": "Unknown"}]}}
@@ -57,6 +58,7 @@ class FakeApi:
 
 
 def draining(api: FakeApi, monkeypatch: pytest.MonkeyPatch) -> _drain_apply.Draining:
+    monkeypatch.setattr(_drain_apply, "time", Clock())
     monkeypatch.setattr(_drain_apply, "POLL_SECONDS", 0.01)
     monkeypatch.setattr(_drain_plan, "BACKOFF_SECONDS", (0.02,))
     return _drain_apply.Draining(api, options=_drain_plan.Options(), grace_period=None)  # type: ignore[arg-type]
@@ -103,7 +105,7 @@ def test_error_after_the_timeout_names_the_blocking_budget(monkeypatch: pytest.M
         "pod shop/web: PodDisruptionBudget shop/web allows no disruption: 1 pods are healthy, 1 are needed"
     ]
     assert worker.evicted == []
-    assert 1 < len(api.evictions) < 12, "blocked evictions must be retried with a delay"
+    assert 1 < len(api.evictions) <= 6, "blocked evictions must be retried with a delay"
 
 
 def test_forbidden_eviction_ends_the_drain(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -284,7 +284,7 @@ def test_pod_processes_that_ignore_sigterm_are_killed(monkeypatch: pytest.Monkey
         assert process.stdout.readline() == b"ready\n"
     monkeypatch.setattr(_reset_observe, "pod_processes", lambda: {one.pid: "pod" for one in processes if one.poll() is None})
     _reset_apply.terminate_pod_processes(0.3)
-    assert [process.wait(5) for process in processes] == [-signal.SIGTERM, -signal.SIGKILL]
+    assert [process.wait(50) for process in processes] == [-signal.SIGTERM, -signal.SIGKILL]
     for process in processes:
         assert process.stdout
         process.stdout.close()
