@@ -1,0 +1,57 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: encrypts and decrypts values as API servers store them in etcd."""
+
+from __future__ import annotations
+
+import base64
+import dataclasses
+import hmac
+import re
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _secretbox
+
+SECRETBOX = "secretbox"
+"""The provider that the role masters configures."""
+
+_PREFIX = re.compile(rb"k8s:enc:([a-z0-9]+):v\d+:([^:]{1,256}):")
+
+
+@dataclasses.dataclass(frozen=True)
+class Key:
+    """A key of the provider secretbox. Other clusters may have another key with the same name."""
+
+    name: str
+    secret: bytes = dataclasses.field(repr=False)
+
+    @classmethod
+    def of(cls, entry: Mapping[str, Any]) -> Key:
+        """The key of an entry of C(keys.json)."""
+        return cls(str(entry["name"]), base64.b64decode(entry["secret"]))
+
+
+def encrypted_by(content: bytes) -> tuple[str, str] | None:
+    """The provider and the name of the key. None if the value is not encrypted."""
+    found = _PREFIX.match(content)
+    return (found[1].decode(), found[2].decode(errors="replace")) if found else None
+
+
+def decrypt(content: bytes, key: Key) -> bytes | None:
+    """The object in a value. None if this key does not decrypt it."""
+    if not content.startswith(prefix := _prefix(key)):
+        return None
+    box = len(prefix) + _secretbox.NONCE_BYTES
+    return _secretbox.unseal(content[box:], key=key.secret, nonce=content[len(prefix) : box])
+
+
+def encrypt(plain: bytes, key: Key) -> bytes:
+    """The value for an object. Its nonce is derived from both, so the result is always the same, and other objects get other nonces."""
+    nonce = hmac.digest(hmac.digest(key.secret, b"nonce", "sha256"), plain, "sha256")[: _secretbox.NONCE_BYTES]
+    return _prefix(key) + nonce + _secretbox.seal(plain, key=key.secret, nonce=nonce)
+
+
+def _prefix(key: Key) -> bytes:
+    return f"k8s:enc:{SECRETBOX}:v1:{key.name}:".encode()

@@ -1,0 +1,29 @@
+"""Writes snapshots of etcd without etcd. etcdutl restores them, and API servers read their encrypted values."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _protobuf, _snapshot
+
+EMPTY_BUCKETS = (b"alarm", b"auth", b"authRoles", b"authUsers", b"cluster", b"lease", b"members", b"members_removed", b"meta")
+
+
+def encrypted(plain: bytes, key: Mapping[str, Any]) -> bytes:
+    """A value as an API server stores it. The key is an entry of keys.json, or of the EncryptionConfiguration: it has a name and a secret."""
+    return _encryption.encrypt(plain, _encryption.Key.of(key))
+
+
+def write(path: Path, writes: Mapping[str, bytes] | Iterable[tuple[str, bytes | None]]) -> Path:
+    """A snapshot after these writes, each a path and its content. None deletes the path. The records of all revisions stay in the file."""
+    records = []
+    for revision, (name, content) in enumerate(writes.items() if isinstance(writes, Mapping) else writes, start=2):
+        key = revision.to_bytes(8, "big") + b"_" + bytes(8)
+        if content is None:
+            records.append((key + _snapshot.TOMBSTONE, _protobuf.message_of([(1, name.encode())])))
+        else:
+            records.append((key, _protobuf.message_of([(1, name.encode()), (2, revision), (3, revision), (4, 1), (5, content)])))
+    _snapshot.write(path, [(_snapshot.RECORDS, records), *((name, []) for name in EMPTY_BUCKETS)])
+    return path
