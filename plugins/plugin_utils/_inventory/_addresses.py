@@ -25,6 +25,9 @@ LINE = re.compile(r"(\S+)\s+has the address\s+(\d+\.\d+\.\d+\.\d+)")
 VIRTUAL = re.compile(r"lo|(br-|cali|cilium|cni|docker|flannel|kube-|lxcbr|lxdbr|nodelocaldns|podman|tunl|veth|virbr|weave).*")
 """Interfaces that lead to containers and virtual machines, and not to other hosts."""
 
+BEHIND_NAT = "10.0.2.15"
+"""VirtualBox and QEMU give it to each machine, such as those of Vagrant. SSH arrives there, but no other host reaches it."""
+
 SHOWN = 6
 
 HOW_TO_FIND = (
@@ -66,23 +69,33 @@ class Found:
 
 
 def find(topology: Topology, observations: Mapping[str, Observation]) -> Found:
-    """Find the addresses that the topology lacks, or that their hosts do not have."""
-    hosts = topology["hosts"]
-    needing = [name for name, one in observations.items() if _needs_address(hosts[name], one)]
-    taken = {hosts[name]["address"] for name in hosts.keys() - set(needing)}
-    # Such as the address that each machine of Vagrant has behind its own NAT.
-    owners = collections.Counter(address for one in observations.values() for address in candidates(one)) if needing else {}
+    """Find the addresses that the topology lacks, or that their hosts do not have.
+
+    Only a host itself, masters and members have a say in its address. If a worker has this address too, the run stops and does not choose another one.
+    """
+    hosts, trusted = topology["hosts"], {*topology["masters"], *topology["etcd"]}
+    needing = dict.fromkeys(name for name, one in observations.items() if _needs_address(hosts[name], one))
+    owners: dict[str, set[str]] = collections.defaultdict(set)
+    for name, host in hosts.items() if needing else ():
+        for address in (
+            *(candidates(observations[name]) if name in observations else ()),
+            *(() if name in needing else (host["address"],)),
+        ):
+            owners[address].add(name)
     found, problems = {}, []
     for name in needing:
         # Only a master may have the address of the API. Another host would get a certificate that clients accept as that of the API.
         reserved = () if name in topology["masters"] else topology["api"]["addresses"]
         own = candidates(observations[name])
-        free = [address for address in own if owners[address] == 1 and address not in taken and address not in reserved]
-        if address := _choose(hosts[name], observations[name], free):
-            found[name] = address
-        else:
+        free = [address for address in own if owners[address] & trusted <= {name} and address not in reserved]
+        address = _choose(hosts[name], observations[name], free)
+        if not address:
             shared = " Other hosts have these too, or the inventory names one machine twice." if own and not free else ""
             problems.append(f"{name}: It has {listed(own)}.{shared}")
+        elif others := owners[address] - {name}:
+            problems.append(f"{name}: It has {listed(own)}. {address} is also an address of {show_hosts(others)}.")
+        else:
+            found[name] = address
     if problems:
         remedy = "The address of these hosts is not clear. Set node_address of each to the one by which the other hosts reach it:"
         problems = [remedy, *problems[:20], *([f"... and {len(problems) - 20} more hosts"] if problems[20:] else [])]
@@ -102,6 +115,7 @@ def _choose(host: Mapping[str, Any], observation: Observation, free: Collection[
     built = _identity.of(observation).address
     if built:
         return next((address for address in (built, host["outside"]) if address in free), "")
+    free = [address for address in free if address != BEHIND_NAT] or free
     login = observation["system"]["login_address"]
     return str(login) if login in free else next(iter(free)) if len(free) == 1 else ""
 

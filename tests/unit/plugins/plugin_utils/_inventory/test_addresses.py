@@ -56,6 +56,27 @@ def test_address_that_all_machines_have_is_no_candidate():
     assert found.addresses == {"m1": MASTER, "w1": PRIVATE}
 
 
+def test_address_that_a_master_has_too_is_no_candidate():
+    assert find(observed(SECOND, PRIVATE, login_address=SECOND), m1=observed(MASTER, SECOND)).addresses == {"w1": PRIVATE}
+
+
+@pytest.mark.parametrize("victim", ["m1", "w2"])
+@pytest.mark.parametrize("login", [PRIVATE, PUBLIC, ""])
+@pytest.mark.parametrize("recorded", ["", SECOND, PRIVATE, PUBLIC])
+def test_worker_can_stop_the_search_but_not_change_the_address_of_another_host(victim, login, recorded):
+    empty = {"address": "", "address_is_set": False, "outside": ""}
+    hosts = {"m1": {**empty, "address": MASTER}, "w1": {**empty, "address": recorded}, victim: empty}
+    topology = {"hosts": hosts, "masters": ["m1"], "etcd": ["m1"], "api": {"addresses": []}, "has_found_addresses": True}
+    honest = {"m1": observed(MASTER), victim: observed(PRIVATE, PUBLIC, login_address=login)}
+    for claimed in ((), (PRIVATE,), (PUBLIC,), (PRIVATE, PUBLIC)):
+        found = _addresses.find(topology, {**honest, "w1": observed(SECOND, *claimed, login_address=SECOND)})
+        assert found.addresses.get(victim) in (None, login)
+        if login in claimed:
+            assert any(line.startswith(f"{victim}:") and line.endswith("of w1.") for line in found.problems)
+        elif login and recorded != login:
+            assert found.addresses[victim] == login
+
+
 @pytest.mark.parametrize(
     ("w1", "m1", "listed"),
     [
