@@ -57,18 +57,20 @@ class ActionModule(_host_action.HostAction):
         host = str(task_vars.get("inventory_hostname", ""))
         if not self._task.check_mode:
             self._display_lines(_progress.before(host, components, plans))
-            planned = {one.name: reason for one, steps in zip(components, plans) if (reason := _plan.restart_reason(steps))}
-            _folder.of_this_run().note(host=host, planned=planned)
+            # These reasons quote the observation of the host.
+            planned = {one.name: _plan.restart_reason(steps) for one, steps in zip(components, plans)}
+            _folder.of_this_run().note(host=host, planned=_progress.reasons(planned, components))
         arguments = _options.Components.for_module(self._task.args)
         result: dict[str, Any] = self._execute_module("quorate.kubernetes.components", module_args=arguments, task_vars=task_vars)
         if result.get("changed") and "observation" in result:
             # A restart can change the Node object and the state of applied objects, so these facts are no longer valid.
             result["observation"] = {**result["observation"], "node": None, "objects": None}
+        reasons = _progress.reasons(result.get("reasons"), components)
         if not self._task.check_mode and "reasons" in result:
-            _folder.of_this_run().note(host=host, restarted=_progress.reasons(result))
+            _folder.of_this_run().note(host=host, restarted=reasons)
         if not result.get("failed"):
-            self._display_lines(_progress.explanations(host, result, preview=self._task.check_mode))
-        self._display_lines(_progress.after(host, (result.get("observation") or {}).get("restarts") or {}))
+            self._display_lines(_progress.explanations(host, reasons, preview=self._task.check_mode))
+        self._display_lines(_progress.after(host, (result.get("observation") or {}).get("restarts") or {}, components))
         return result
 
     def _display_lines(self, lines: list[str]) -> None:

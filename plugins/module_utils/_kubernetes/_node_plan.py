@@ -216,7 +216,7 @@ def metadata_patch(live: Mapping[str, Any], want: Wanted) -> dict[str, Any]:
 def _applied(annotations: Mapping[str, str]) -> dict[str, list[str]]:
     try:
         known = json.loads(annotations.get(APPLIED, "{}"))
-    except ValueError:
+    except (RecursionError, ValueError):
         return {}
     # A node can write its own annotations.
     lists = {name: keys for name, keys in known.items() if isinstance(keys, list)} if isinstance(known, dict) else {}

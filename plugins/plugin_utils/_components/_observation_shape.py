@@ -1,16 +1,22 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: validates the structure of observations, because a compromised host may return anything.
+"""Private to quorate.kubernetes: validates the structure and size of observations, because a compromised host may return anything.
 
 The values are not verified: a host may lie about itself. They only decide what is done on that host, not on others.
 """
 
 from __future__ import annotations
 
+import json
 import math
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+
+LARGEST = 4 * 2**20
+"""Bytes of an observation, which the task of every host has in its memory. Its largest part is the Node, which etcd limits to 1.5 MiB."""
 
 Shape = Callable[[str, Any], Iterator[str]]
 """Validates a value. Takes the path of the value in the observation and the value, and yields errors."""
@@ -192,4 +198,6 @@ WHOLE = {name: shape for name, shape in SECTIONS.items() if name not in (*ON_REQ
 def problem(observation: Any, *, whole: bool) -> str:
     """The first error in an observation; empty if it is valid. If not `whole`, sections may be missing."""
     shape = fields(WHOLE, ON_REQUEST) if whole else fields({}, SECTIONS)
-    return next(shape("observation", observation), "")
+    if found := next(shape("observation", observation), ""):
+        return one_line(found)
+    return f"observation has more than {LARGEST // 2**20} MiB" if len(json.dumps(observation, default=str)) > LARGEST else ""

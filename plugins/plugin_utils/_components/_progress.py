@@ -28,20 +28,24 @@ def _describe_interruption(component: Component, steps: Sequence[ComponentStep])
     return f"is restarted, then waited for: {_readiness_checks(component.ready)}"
 
 
-def reasons(result: Mapping[str, Any]) -> dict[str, str]:
-    """Why each component is restarted, from a result of the module components. Its host may have returned anything."""
-    found = result.get("reasons")
-    return {one_line(str(name)): one_line(str(reason)) for name, reason in found.items()} if isinstance(found, Mapping) else {}
+def _of_components(found: Any, components: Sequence[Component]) -> dict[str, Any]:
+    """What a host says about the components of its task. It may have returned anything, and any amount of it."""
+    return {one.name: found[one.name] for one in components if one.name in found} if isinstance(found, Mapping) else {}
 
 
-def explanations(host: str, result: Mapping[str, Any], *, preview: bool) -> list[str]:
+def reasons(found: Any, components: Sequence[Component]) -> dict[str, str]:
+    """Why each component is restarted, one short line each. Masters store these in their history."""
+    return {name: one_line(str(reason)) for name, reason in _of_components(found, components).items() if reason}
+
+
+def explanations(host: str, why: Mapping[str, str], *, preview: bool) -> list[str]:
     """Messages that say why components are restarted. Only the host knows which flags its units had."""
-    return [f"{host}: {name} {'would be' if preview else 'was'} restarted ({reason})" for name, reason in reasons(result).items()]
+    return [f"{host}: {name} {'would be' if preview else 'was'} restarted ({reason})" for name, reason in why.items()]
 
 
-def after(host: str, restarts: Mapping[str, Mapping[str, Any]]) -> list[str]:
+def after(host: str, restarts: Mapping[str, Mapping[str, Any]], components: Sequence[Component]) -> list[str]:
     """Messages about components that are ready again."""
-    return [f"{host}: {name} is ready again after {restart['seconds']:.1f} s" for name, restart in restarts.items()]
+    return [f"{host}: {name} is ready again after {one['seconds']:.1f} s" for name, one in _of_components(restarts, components).items()]
 
 
 def _readiness_checks(ready: Ready) -> str:

@@ -153,7 +153,7 @@ def setting_changes(settings: Mapping[str, Any], *, recorded: str) -> list[str]:
     """
     try:
         former = json.loads(recorded or "{}")
-    except ValueError:
+    except (RecursionError, ValueError):
         return []
     if not isinstance(former, dict):
         return []

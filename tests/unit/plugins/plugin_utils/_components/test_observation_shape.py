@@ -73,6 +73,7 @@ def test_complete_observation_is_valid() -> None:
         pytest.param(
             ["node", "metadata", "labels"], {"a": {"b": "c"}}, "observation.node.metadata.labels['a'] is no text", id="mapping as a label"
         ),
+        pytest.param(["contents"], {"/a": "x" * 5_000_000}, "observation has more than 4 MiB", id="too large"),
         pytest.param(["run"], "another run", "observation.run is unknown", id="section that only the control node sets"),
     ],
 )

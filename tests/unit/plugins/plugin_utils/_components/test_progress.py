@@ -41,7 +41,8 @@ def test_no_message_without_a_restart() -> None:
 
 
 def test_message_after_a_restart() -> None:
-    assert _progress.after("m2", {"etcd": {"at": 1.0, "seconds": 2.345}}) == ["m2: etcd is ready again after 2.3 s"]
+    restarts = {"etcd": {"at": 1.0, "seconds": 2.345}, "\x1b[2J": {"at": 1.0, "seconds": 1}}
+    assert _progress.after("m2", restarts, [Component(name="etcd")]) == ["m2: etcd is ready again after 2.3 s"]
 
 
 @pytest.mark.parametrize(
@@ -53,4 +54,10 @@ def test_message_after_a_restart() -> None:
     ],
 )
 def test_reasons_of_a_host_stay_text(reasons, lines) -> None:
-    assert _progress.explanations("m2", {"reasons": reasons}, preview=True) == lines
+    assert _progress.explanations("m2", _progress.reasons(reasons, [Component(name="etcd")]), preview=True) == lines
+
+
+def test_host_cannot_fill_the_history() -> None:
+    returned = {"kubelet": "x" * 100_000, **{f"other-{number}": "changed" for number in range(1000)}}
+    kept = _progress.reasons(returned, [Component(name="kubelet"), Component(name="containerd")])
+    assert {name: len(reason) for name, reason in kept.items()} == {"kubelet": 300}
