@@ -39,7 +39,11 @@ class ActionModule(_api.ApiAction):
         return {
             **result,
             "report": _expulsion_report.report(
-                names, kinds=_kinds(names, topology), exposed=exposed, unreachable_masters=unreachable_masters
+                names,
+                kinds=_kinds(names, topology),
+                exposed=exposed,
+                unreachable_masters=unreachable_masters,
+                has_pools=bool(topology.get("pools")),
             ),
         }
 

@@ -38,7 +38,25 @@ def to_rotate(kinds: Collection[str], exposed: ExposedSecrets) -> list[str]:
     return lines
 
 
-def report(hosts: Collection[str], *, kinds: Collection[str], exposed: ExposedSecrets, unreachable_masters: Collection[str]) -> list[str]:
+def credentials(kinds: Collection[str], *, has_pools: bool) -> list[str]:
+    """Credentials of the inventory that hosts of these kinds could read. The files of all pools are open to every kubelet."""
+    is_node = not {"node", "master", "worker", "pool"}.isdisjoint(kinds)
+    reads_pools = has_pools and (is_node or "etcd" in kinds)
+    return [
+        *(["log_shipper_headers", "log_shipper_tls"] if reads_pools or "node_logs" in kinds else []),
+        *(["container_runtime_registries", "container_runtime_proxy"] if reads_pools or is_node else []),
+        *(["artifacts_mirror"] if reads_pools else []),
+    ]
+
+
+def report(
+    hosts: Collection[str],
+    *,
+    kinds: Collection[str],
+    exposed: ExposedSecrets,
+    unreachable_masters: Collection[str],
+    has_pools: bool = False,
+) -> list[str]:
     """Instructions for the user after hosts were expelled.
 
     Args:
@@ -46,6 +64,7 @@ def report(hosts: Collection[str], *, kinds: Collection[str], exposed: ExposedSe
         kinds: their kinds, such as C(master) or C(worker). A node of a pool has the kind C(pool).
         exposed: what their pods could read.
         unreachable_masters: masters that did not answer, so that their API servers do not refuse the hosts yet.
+        has_pools: whether the cluster has pools.
     """
     names, rotate = ", ".join(hosts), to_rotate(kinds, exposed)
     lines = [
@@ -61,6 +80,12 @@ def report(hosts: Collection[str], *, kinds: Collection[str], exposed: ExposedSe
     else:
         lines.append(
             f"The API knows of no Secrets that pods on {names} had. If an earlier run deleted its pods, the report of that run names them."
+        )
+    if variables := credentials(kinds, has_pools=has_pools):
+        where = ", also in the settings of every pool," if has_pools else ""
+        lines.append(
+            f"If these variables{where} have passwords, tokens or keys, {names} could read them: {', '.join(variables)}. "
+            "Replace them at their services and in the inventory, and run the playbook site."
         )
     if {"master", "etcd"} & {*kinds}:
         lines.append(
