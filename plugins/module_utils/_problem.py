@@ -59,7 +59,7 @@ def printable(line: str) -> str:
 
 def show_name(name: str) -> str:
     """Format a name for a terminal. Names with unusual characters are quoted."""
-    return name if PLAIN.fullmatch(name) else show(name)
+    return name if PLAIN.fullmatch(name) and len(name) <= LONGEST_LINE else show(name)
 
 
 def show_hosts(hosts: Iterable[str], *, most: int = SHOWN_HOSTS) -> str:

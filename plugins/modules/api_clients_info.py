@@ -66,7 +66,7 @@ KEY = "ca.crt"
 def bundles(client: _client.Client) -> dict[str, tuple[str, str]]:
     """For each namespace its bundle, and when that was written."""
     found = {}
-    for entry in client.collection("/api/v1/configmaps", query={"fieldSelector": f"metadata.name={CONFIG_MAP}"}):
+    for entry in client.collection(_client.CONFIG_MAPS.path(), query=_client.with_field("metadata.name", CONFIG_MAP)):
         written = max((one.get("time") or "" for one in entry["metadata"].get("managedFields") or []), default="")
         found[entry["metadata"]["namespace"]] = ((entry.get("data") or {}).get(KEY, ""), written or entry["metadata"]["creationTimestamp"])
     return found

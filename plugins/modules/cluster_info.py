@@ -205,7 +205,9 @@ class Cluster:
         # Each API server counts only the requests that it received itself.
         for name, client in self._clients.items():
             try:
-                deprecated.update({entry["api"]: entry for entry in _cluster_state.deprecated_apis(client.text("/metrics"))})
+                deprecated.update(
+                    {entry["api"]: entry for entry in _cluster_state.deprecated_apis(client.text(_kubernetes_client.ApiPath("metrics")))}
+                )
             except _kubernetes_client.KubernetesError as error:
                 self.unread.append(f"requests for deprecated APIs on {name}: {error}")
         configurations = [configuration for kind in WEBHOOKS for configuration in self._collection(server, kind.path())]
@@ -239,7 +241,7 @@ class Cluster:
         return "; ".join([state.reason, *_readiness.pod_problems(pods)])
 
     def _collection(
-        self, server: _kubernetes_client.Client, path: str, *, query: Optional[Mapping[str, str]] = None
+        self, server: _kubernetes_client.Client, path: _kubernetes_client.ApiPath, *, query: Optional[Mapping[str, str]] = None
     ) -> list[dict[str, Any]]:
         try:
             return server.collection(path, query=query)
@@ -250,8 +252,8 @@ class Cluster:
 
 def _version_and_readiness(client: _kubernetes_client.Client) -> dict[str, str]:
     try:
-        client.text("/readyz")
-        version, cause = str(client.request("GET", "/version")["gitVersion"]).lstrip("v"), ""
+        client.text(_kubernetes_client.READY)
+        version, cause = str(client.request("GET", _kubernetes_client.ApiPath("version"))["gitVersion"]).lstrip("v"), ""
     except _kubernetes_client.KubernetesError as error:
         version, cause = "", str(error)
     return {"version": version, "cause": cause}

@@ -85,36 +85,22 @@ def is_wanted(plural: str, group: str, *, patterns: Iterable[str], paths: Iterab
     return bool(names & set(patterns) or stored & set(paths))
 
 
-def resources(client: _client.Client, *, patterns: Iterable[str], paths: Iterable[str]) -> Iterator[tuple[str, str, str]]:
+def resources(client: _client.Client, *, patterns: Iterable[str], paths: Iterable[str]) -> Iterator[tuple[str, _client.ApiPath, str]]:
     """Name, path and kind of each wanted resource."""
-    groups = client.request("GET", "/apis").get("groups") or []
+    groups = client.request("GET", _client.ApiPath("apis")).get("groups") or []
     versions = {"": "v1", **{group["name"]: group["preferredVersion"]["groupVersion"] for group in groups}}
     for group, version in versions.items():
-        prefix = _client.group_prefix(version)
+        prefix = _client.ApiPath.parse(_client.group_prefix(version))
         for entry in client.request("GET", prefix).get("resources") or []:
             can_be_written = "/" not in entry["name"] and {"list", "update"} <= set(entry["verbs"])
             if can_be_written and is_wanted(entry["name"], group, patterns=patterns, paths=paths):
-                yield entry["name"], f"{prefix}/{entry['name']}", entry["kind"]
+                yield entry["name"], prefix / entry["name"], entry["kind"]
 
 
-def objects(client: _client.Client, path: str) -> Iterator[dict[str, Any]]:
-    """All objects of a collection, read in pages.
-
-    The token for the next page expires after five minutes, since etcd is compacted then. Writing the objects of a large cluster takes longer.
-    """
-    query = {"limit": str(PAGE)}
-    while True:
-        try:
-            page = client.request("GET", path, query=query)
-        except _client.KubernetesError as error:
-            if not error.continue_token:
-                raise
-            page = {"metadata": {"continue": error.continue_token}}
+def objects(client: _client.Client, path: _client.ApiPath) -> Iterator[dict[str, Any]]:
+    """All objects of a collection, read in pages."""
+    for page in _client.pages(client, path, size=PAGE):
         yield from page.get("items") or []
-        following = (page.get("metadata") or {}).get("continue")
-        if not following:
-            return
-        query = {"limit": str(PAGE), "continue": following}
 
 
 def write_again(client: _client.Client, collection: str, kind: str, entry: dict[str, Any]) -> None:

@@ -135,10 +135,9 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
 }
 
 # Every authenticated user may read this path.
-PUBLIC_PATH = "/api"
+PUBLIC_PATH = _client.ApiPath("api")
 ANSWER_SECONDS = 5.0
 POLL_SECONDS = 0.5
-REQUESTS = _client.Resource("/apis/certificates.k8s.io/v1", "certificatesigningrequests", namespaced=False)
 
 
 class ExpelledNodes:
@@ -180,24 +179,24 @@ class ExpelledNodes:
             client.close()
         return 200
 
-    def objects(self) -> dict[str, tuple[str, str]]:
+    def objects(self) -> dict[str, tuple[_client.ApiPath, str]]:
         """Path and UID of each object to delete, by a description of the step. Nodes come first, or DaemonSets would create new pods on them."""
         found = {}
         for node in self._client.collection(_client.NODES.path()):
             name, uid = node["metadata"]["name"], node["metadata"]["uid"]
             if name in self._names:
                 found[f"delete the Node {name}"] = (_client.NODES.path(name=name), uid)
-        for request in self._client.collection(REQUESTS.path()):
+        for request in self._client.collection(_client.SIGNING_REQUESTS.path()):
             name, uid = request["metadata"]["name"], request["metadata"]["uid"]
             if request["spec"].get("username") in self._users:
-                found[f"delete the certificate signing request {name}"] = (REQUESTS.path(name=name), uid)
+                found[f"delete the certificate signing request {name}"] = (_client.SIGNING_REQUESTS.path(name=name), uid)
         for pod in self._pods:
             name, namespace, uid = (pod["metadata"][key] for key in ("name", "namespace", "uid"))
             path = _client.PODS.path(name=name, namespace=namespace)
             found[f"delete the pod {namespace}/{name} on {pod['spec']['nodeName']}"] = (path, uid)
         return found
 
-    def delete(self, objects: Iterable[tuple[str, str]]) -> None:
+    def delete(self, objects: Iterable[tuple[_client.ApiPath, str]]) -> None:
         """Delete objects without a grace period, because the kubelets of the nodes may never confirm it.
 
         Args:

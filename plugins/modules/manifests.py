@@ -277,7 +277,7 @@ class Manifests:
         if step.identity.kind == "CustomResourceDefinition":
             self._wait_served(path, step.wanted)
 
-    def _wait_served(self, path: str, definition: Mapping[str, Any]) -> None:
+    def _wait_served(self, path: _client.ApiPath, definition: Mapping[str, Any]) -> None:
         kinds = _manifests_plan.defined_kinds([definition])
 
         def served() -> bool:
@@ -306,7 +306,7 @@ class Manifests:
             f"this cluster knows no kind {kind} of {version}. Is the version right, or is a custom resource definition missing?"
         )
 
-    def _path(self, name: _manifests_plan.Identity) -> str:
+    def _path(self, name: _manifests_plan.Identity) -> _client.ApiPath:
         return self._resource(name.api_version, name.kind).path(name=name.name, namespace=name.namespace)
 
     def _pods(self, owner: Optional[Mapping[str, Any]]) -> list[dict[str, Any]]:

@@ -129,7 +129,7 @@ def main() -> None:
     with module.failing_on(_client.KubernetesError):
         client = _client.client_of(module.params)
         seconds = longest(module.params["api_server_flags"], client.collection(_client.PODS.path()))
-        secrets = client.collection("/api/v1/secrets", query={"fieldSelector": f"type={TOKEN_TYPE}"})
+        secrets = client.collection(_client.SECRETS.path(), query=_client.with_field("type", TOKEN_TYPE))
     module.exit_json(changed=False, seconds=seconds, secrets=of_other_keys(secrets, module.params["key_id"]))
 
 

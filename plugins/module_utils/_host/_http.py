@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import http.client
 import os
@@ -56,20 +57,20 @@ def http_request(
     timeout: float = 5.0,
 ) -> Answer:
     """Send an HTTP or HTTPS request. If it fails, the answer has status 0; no exception is raised."""
-    parts = urllib.parse.urlsplit(url)
-    connection: http.client.HTTPConnection
-    if parts.scheme == "https":
-        connection = http.client.HTTPSConnection(parts.hostname or "", parts.port, context=context, timeout=timeout)
-    else:
-        connection = http.client.HTTPConnection(parts.hostname or "", parts.port, timeout=timeout)
     try:
-        connection.request(method, parts.path + ("?" + parts.query if parts.query else ""), body, dict(headers or {}))
-        response = connection.getresponse()
-        return Answer(response.status, response.read().decode("utf-8", "replace"))
-    except (OSError, http.client.HTTPException) as error:
+        parts = urllib.parse.urlsplit(url)
+        connection: http.client.HTTPConnection
+        if parts.scheme == "https":
+            connection = http.client.HTTPSConnection(parts.hostname or "", parts.port, context=context, timeout=timeout)
+        else:
+            connection = http.client.HTTPConnection(parts.hostname or "", parts.port, timeout=timeout)
+        with contextlib.closing(connection):
+            connection.request(method, parts.path + ("?" + parts.query if parts.query else ""), body, dict(headers or {}))
+            response = connection.getresponse()
+            return Answer(response.status, response.read().decode("utf-8", "replace"))
+    # ValueError: the URL is not valid. A member of etcd announces its own.
+    except (OSError, ValueError, http.client.HTTPException) as error:
         return Answer(0, f"{type(error).__name__}: {error}")
-    finally:
-        connection.close()
 
 
 def ask(url: str, *, ca: str, certificate: str, key: str) -> Answer | None:

@@ -22,6 +22,8 @@ import urllib.parse
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import IO, Any, Optional
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
+
 APPLY = "application/apply-patch+yaml"
 MERGE = "application/merge-patch+json"
 
@@ -75,6 +77,39 @@ class Identity:
     trusted: str
 
 
+class ApiPath(str):
+    """The path of a request, made of quoted segments. C(path / name) appends one.
+
+    The client takes no other type. Formatting or adding text gives a plain string, so mypy finds a name that was not quoted.
+    """
+
+    __slots__ = ()
+
+    def __new__(cls, *segments: str) -> ApiPath:
+        for segment in segments:
+            # The API server decodes a path before it splits it. So quoting would not keep these from naming another object.
+            if segment in ("", ".", "..") or "/" in segment:
+                raise KubernetesError(f"{show(segment)} is no name in the Kubernetes API, which allows neither a slash nor only dots.")
+        return super().__new__(cls, "".join(f"/{urllib.parse.quote(one, safe='', errors='replace')}" for one in segments))
+
+    @classmethod
+    def parse(cls, text: str) -> ApiPath:
+        """The path for a text whose slashes all separate segments, such as C(/apis/apps/v1)."""
+        return cls(*text.removeprefix("/").split("/"))
+
+    def __truediv__(self, segment: str) -> ApiPath:
+        return str.__new__(ApiPath, self + ApiPath(segment))
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        """A copy must not be quoted again."""
+        return str.__new__, (ApiPath, str(self))
+
+
+def with_field(field: str, value: str) -> dict[str, str]:
+    """The query for the objects whose field has a value. The value cannot add a condition."""
+    return {"fieldSelector": field + "=" + re.sub(r"([\\,=])", r"\\\1", value)}
+
+
 @dataclasses.dataclass(frozen=True)
 class Resource:
     """Where the API serves a kind of object.
@@ -89,20 +124,20 @@ class Resource:
     plural: str
     namespaced: bool
 
-    def path(self, *, name: str = "", namespace: str = "") -> str:
+    def path(self, *, name: str = "", namespace: str = "") -> ApiPath:
         """Path of one object, or of the collection if there is no name."""
-        parts = [self.prefix]
-        if self.namespaced and namespace:
-            parts += ["namespaces", urllib.parse.quote(namespace, safe="")]
-        parts.append(self.plural)
-        if name:
-            parts.append(urllib.parse.quote(name, safe=""))
-        return "/".join(parts)
+        group = ApiPath.parse(self.prefix)
+        collection = (group / "namespaces" / namespace if self.namespaced and namespace else group) / self.plural
+        return collection / name if name else collection
 
 
 NODES = Resource("/api/v1", "nodes", namespaced=False)
 PODS = Resource("/api/v1", "pods", namespaced=True)
+SECRETS = Resource("/api/v1", "secrets", namespaced=True)
+CONFIG_MAPS = Resource("/api/v1", "configmaps", namespaced=True)
 BUDGETS = Resource("/apis/policy/v1", "poddisruptionbudgets", namespaced=True)
+SIGNING_REQUESTS = Resource("/apis/certificates.k8s.io/v1", "certificatesigningrequests", namespaced=False)
+READY = ApiPath("readyz")
 
 
 def group_prefix(api_version: str) -> str:
@@ -162,7 +197,7 @@ class Client:
 
     # --- objects -------------------------------------------------------------------------------------------------------
 
-    def get(self, path: str, *, query: Optional[Mapping[str, str]] = None) -> Optional[dict[str, Any]]:
+    def get(self, path: ApiPath, *, query: Optional[Mapping[str, str]] = None) -> Optional[dict[str, Any]]:
         """An object; None if it does not exist."""
         try:
             return self.request("GET", path, query=query)
@@ -171,20 +206,20 @@ class Client:
                 return None
             raise
 
-    def collection(self, path: str, *, query: Optional[Mapping[str, str]] = None) -> list[dict[str, Any]]:
+    def collection(self, path: ApiPath, *, query: Optional[Mapping[str, str]] = None) -> list[dict[str, Any]]:
         """The objects of a collection."""
         return self.request("GET", path, query=query).get("items") or []
 
-    def apply(self, path: str, wanted: Mapping[str, Any], *, manager: str, dry_run: bool = False) -> dict[str, Any]:
+    def apply(self, path: ApiPath, wanted: Mapping[str, Any], *, manager: str, dry_run: bool = False) -> dict[str, Any]:
         """Server-side apply. The manager owns the given fields afterwards. Fields that it owned before, and that are not given, are removed."""
         query = {"fieldManager": manager, "force": "true", **_dry(dry_run)}
         return self.request("PATCH", path, query=query, body=wanted, content_type=APPLY)
 
-    def merge(self, path: str, patch: Mapping[str, Any], *, manager: str) -> dict[str, Any]:
+    def merge(self, path: ApiPath, patch: Mapping[str, Any], *, manager: str) -> dict[str, Any]:
         """Change some fields with a merge patch. A null value removes a field."""
         return self.request("PATCH", path, query={"fieldManager": manager}, body=patch, content_type=MERGE)
 
-    def delete(self, path: str, *, grace_period: Optional[int] = None, uid: str = "") -> bool:
+    def delete(self, path: ApiPath, *, grace_period: Optional[int] = None, uid: str = "") -> bool:
         """Delete an object and, in the background, its dependents. Returns whether it existed.
 
         Args:
@@ -212,7 +247,7 @@ class Client:
         """The resource of a kind; None if the API does not serve it."""
         if api_version not in self._served:
             prefix = group_prefix(api_version)
-            found = self.get(prefix) or {}
+            found = self.get(ApiPath.parse(prefix)) or {}
             self._served[api_version] = {
                 entry["kind"]: Resource(prefix, entry["name"], bool(entry.get("namespaced")))
                 for entry in found.get("resources") or []
@@ -229,7 +264,7 @@ class Client:
     def reachable(self) -> bool:
         """Whether the server answers at all. This is not retried."""
         try:
-            return self._send("GET", "/readyz", None, {})[0] != 0
+            return self._send("GET", READY, None, {})[0] != 0
         except KubernetesError:
             return True  # it answers, but its certificate is not trusted; the next request reports that
 
@@ -237,7 +272,7 @@ class Client:
         """Wait until the API server is ready to serve."""
         end = time.monotonic() + timeout
         while True:
-            status, text = self._send("GET", "/readyz", None, {})
+            status, text = self._send("GET", READY, None, {})
             if status == 200:
                 return
             if time.monotonic() >= end:
@@ -246,14 +281,14 @@ class Client:
                 )
             time.sleep(RETRY_SECONDS)
 
-    def text(self, path: str) -> str:
+    def text(self, path: ApiPath) -> str:
         """Text at a path that is not an object, such as C(/metrics). This is not retried."""
         status, text = self._send("GET", path, None, {"User-Agent": "quorate.kubernetes"})
         if status != 200:
             raise self._error(f"GET {self.server}{path}", status, text)
         return text
 
-    def execute(self, pod: str, command: Sequence[str]) -> str:
+    def execute(self, pod: ApiPath, command: Sequence[str]) -> str:
         """Run a command in the only container of the pod at this path, and return its standard output. This is not retried."""
         tried = f"GET {self.server}{pod}/exec"
         query = urllib.parse.urlencode({"command": command, "stdout": "true", "stderr": "true"}, doseq=True)
@@ -285,7 +320,7 @@ class Client:
     def request(
         self,
         method: str,
-        path: str,
+        path: ApiPath,
         *,
         query: Optional[Mapping[str, str]] = None,
         body: Optional[Mapping[str, Any]] = None,
@@ -305,7 +340,7 @@ class Client:
             return json.loads(text) if text else {}
         raise self._error(f"{method} {self.server}{path}", status, text)
 
-    def await_change(self, path: str, *, query: Mapping[str, str], since: str, seconds: int) -> None:
+    def await_change(self, path: ApiPath, *, query: Mapping[str, str], since: str, seconds: int) -> None:
         """Wait until an object of a collection changes after a resource version, at most for some seconds."""
         target = f"{path}?{urllib.parse.urlencode({**query, 'watch': 'true', 'resourceVersion': since, 'timeoutSeconds': seconds})}"
         try:
@@ -379,6 +414,26 @@ class Client:
             details=answer.get("details"),
             continue_token=(answer.get("metadata") or {}).get("continue") or "",
         )
+
+
+def pages(client: Client, path: ApiPath, *, size: int, query: Optional[Mapping[str, str]] = None) -> Iterator[dict[str, Any]]:
+    """The lists of a collection, each with at most so many objects.
+
+    The token for the next page expires after five minutes, since etcd is compacted then. The list then continues with newer objects.
+    """
+    first = asked = {**(query or {}), "limit": str(size)}
+    while True:
+        try:
+            page = client.request("GET", path, query=asked)
+        except KubernetesError as error:
+            if not error.continue_token:
+                raise
+            page = {"metadata": {"continue": error.continue_token}}
+        yield page
+        following = (page.get("metadata") or {}).get("continue")
+        if not following:
+            return
+        asked = {**first, "continue": following}
 
 
 def _command_result(stream: IO[bytes]) -> tuple[str, dict[str, Any]]:

@@ -104,7 +104,7 @@ class Draining:
         attempts = self._attempts.get(decision.uid, _Attempts())
         if time.monotonic() < attempts.due:
             return _drain_plan.RETRY
-        path = _client.PODS.path(name=decision.name, namespace=decision.namespace) + "/eviction"
+        path = _client.PODS.path(name=decision.name, namespace=decision.namespace) / "eviction"
         try:
             self._client.request("POST", path, body=_drain_plan.eviction(decision, grace_period=self._grace_period))
         except _client.KubernetesError as error:
@@ -125,7 +125,7 @@ def pods_on(client: _client.Client, names: Iterable[str]) -> list[dict[str, Any]
     """The pods of some nodes."""
     pods: list[dict[str, Any]] = []
     for name in names:
-        pods += client.collection(_client.PODS.path(), query={"fieldSelector": f"spec.nodeName={name}"})
+        pods += client.collection(_client.PODS.path(), query=_client.with_field("spec.nodeName", name))
     return pods
 
 

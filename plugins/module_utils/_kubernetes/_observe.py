@@ -17,13 +17,14 @@ KUBELET_KEY = "/etc/kubernetes/kubelet/client.key"
 CONTROLLER_CERTIFICATE = "/etc/kubernetes/kube-controller-manager/client.crt"
 CONTROLLER_KEY = "/etc/kubernetes/kube-controller-manager/client.key"
 KUBERNETES_CA = "/etc/kubernetes/pki/ca.crt"
+POLICIES = _client.Resource("/apis/networking.k8s.io/v1", "networkpolicies", namespaced=True)
 
 
 def node(name: str | None = None, server: str | None = None) -> tuple[dict[str, Any] | None, bool]:
     """The host's Node object with the fields that the collection needs, and whether the API says that there is none."""
     if not name or not server:
         return None, False
-    answer = _http.ask(f"{server}/api/v1/nodes/{name}", ca=KUBERNETES_CA, certificate=KUBELET_CERTIFICATE, key=KUBELET_KEY)
+    answer = _http.ask(server + _client.NODES.path(name=name), ca=KUBERNETES_CA, certificate=KUBELET_CERTIFICATE, key=KUBELET_KEY)
     if answer is None or answer.status != 200:
         # A proxy in front of the API may answer 404 too.
         return None, answer is not None and answer.status == 404 and '"nodes"' in answer.body
@@ -48,7 +49,7 @@ def objects(server: str | None) -> dict[str, str | None] | None:
 def policies(server: str) -> list[str] | None:
     """All NetworkPolicies, as NAMESPACE/NAME. None if no API server responds."""
     try:
-        found = _as_controller(server).collection("/apis/networking.k8s.io/v1/networkpolicies")
+        found = _as_controller(server).collection(POLICIES.path())
     except (_host.HostError, _client.KubernetesError):
         return None
     return [f"{one['metadata']['namespace']}/{one['metadata']['name']}" for one in found]

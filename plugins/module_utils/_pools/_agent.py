@@ -95,7 +95,7 @@ class Agent:
         self._wait(client, node)
 
     def _wait(self, client: _client.Client, node: _model.Node) -> None:
-        query = {"fieldSelector": f"metadata.name={self._state['name']}"}
+        query = _client.with_field("metadata.name", self._state["name"])
         # The version of the list, because that of the Node may be older than what the API server remembers.
         listed = client.request("GET", _client.NODES.path(), query=query)
         if [one["metadata"]["resourceVersion"] for one in listed["items"]] == [node["metadata"]["resourceVersion"]]:
@@ -132,7 +132,7 @@ class Agent:
 
     def _fetch(self, client: _client.Client) -> dict[str, Any]:
         """The current definition of the pool. Only the agent that comes with it is sure to understand it."""
-        path = f"/api/v1/namespaces/{_model.NAMESPACE}/secrets/{_model.secret_name(self._join['pool'])}"
+        path = _client.SECRETS.path(name=_model.secret_name(self._join["pool"]), namespace=_model.NAMESPACE)
         data = {name: base64.b64decode(value) for name, value in client.request("GET", path)["data"].items()}
         if data["agent.zip"] != _files.read_file(PROGRAM):
             _host.say("Starting the new version of the agent.")

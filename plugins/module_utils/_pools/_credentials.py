@@ -56,7 +56,7 @@ def obtain(client: _client.Client, claim: _request.Claim) -> None:
     end, pause = time.monotonic() + ANSWER_SECONDS, 0.1
     while True:
         time.sleep(pause)
-        status = client.request("GET", f"{_request.PATH}/{name}")["status"]
+        status = client.request("GET", _request.PATH / name)["status"]
         conditions = {one["type"]: one.get("message", "") for one in status.get("conditions") or ()}
         if status.get("certificate"):
             _files.write_file(certificate(claim.usage), base64.b64decode(status["certificate"]))

@@ -18,9 +18,10 @@ from collections.abc import Mapping
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _names
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
 
-PATH = "/apis/certificates.k8s.io/v1/certificatesigningrequests"
+PATH = _client.SIGNING_REQUESTS.path()
 POOL_LABEL = "quorate.io/pool"
 
 CLIENT, SERVER = "client", "server"

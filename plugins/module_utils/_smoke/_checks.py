@@ -148,7 +148,7 @@ class Checks:
             path = self._cluster.path("Pod", pod_name(SERVER, node))
             with contextlib.closing(self._connect(self._settings.server)) as client:
                 try:
-                    text = client.text(f"{path}/log") if way == "logs" else client.execute(path, [_objects.PROGRAM, "-version"])
+                    text = client.text(path / "log") if way == "logs" else client.execute(path, [_objects.PROGRAM, "-version"])
                 except _client.KubernetesError as error:
                     # Without the URL, equal errors of several nodes are one finding.
                     return "no answer" if way == "logs" and not error.status else str(error).split(" failed: ", 1)[-1]
@@ -203,7 +203,7 @@ class Checks:
         """Paths that work from other masters. They show that this master is broken, and not the whole network."""
 
         def problem(path: Path) -> str:
-            url = f"{self._cluster.path('Pod', pod_name(SERVER, path.target))}:{_objects.HEALTH_PORT}/proxy/health"
+            url = self._cluster.path("Pod", f"{pod_name(SERVER, path.target)}:{_objects.HEALTH_PORT}") / "proxy" / "health"
             with contextlib.closing(self._connect(self._settings.api_servers[path.source])) as client:
                 try:
                     client.text(url)

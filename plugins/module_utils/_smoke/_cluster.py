@@ -29,7 +29,7 @@ RESOURCES = {
     "Service": _client.Resource("/api/v1", "services", namespaced=True),
     "ServiceAccount": _client.Resource("/api/v1", "serviceaccounts", namespaced=True),
 }
-DNS_ENDPOINTS = "/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices"
+DNS_ENDPOINTS = _client.Resource("/apis/discovery.k8s.io/v1", "endpointslices", namespaced=True).path(namespace="kube-system")
 
 
 def wait(done: Callable[[], bool], *, seconds: float) -> bool:
@@ -49,7 +49,7 @@ class Cluster:
         self._client = client
         self._namespace = namespace
 
-    def path(self, kind: str, name: str = "") -> str:
+    def path(self, kind: str, name: str = "") -> _client.ApiPath:
         return RESOURCES[kind].path(name=name, namespace=self._namespace)
 
     def apply(self, thing: Mapping[str, Any]) -> Object:
@@ -86,7 +86,7 @@ class Cluster:
         return found
 
     def warnings(self) -> list[Object]:
-        return self._client.collection(self.path("Event"), query={"fieldSelector": "type=Warning"})
+        return self._client.collection(self.path("Event"), query=_client.with_field("type", "Warning"))
 
     def dns_servers(self) -> list[tuple[str, str, int]]:
         """Node, address and UDP port of each ready endpoint of the cluster's DNS."""

@@ -6,7 +6,7 @@ import threading
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model, _request
 from tests.cluster.stolen_token import Machine, StolenTokenTests, node_names
 from tests.cluster.wait import wait_until
 
@@ -69,6 +69,32 @@ def answer_release(pools, machine, **values):
 
 class TestStolenToken(StolenTokenTests):
     """With two approvers, of which one has the Lease."""
+
+
+def send_named(machine, name, **metadata):
+    request = machine.signing_request()
+    request["metadata"].update(name=name, **metadata)
+    created = machine.request(_request.PATH, method="POST", body=request)
+    assert created.status == 201, created.text[:500]
+    return _request.PATH / name
+
+
+@pytest.mark.parametrize("name", ["a b", "ä", "a?watch=true", "a#b", "a\nb", "..."])
+def test_request_with_any_name_is_answered(target, name):
+    machine = Machine(target, "db-1")
+    assert "does not match web-*" in machine.answer(send_named(machine, name))
+
+
+def test_request_that_cannot_be_answered_stops_nobody(target):
+    """The API stores it, but refuses a URL with its name. It is the first one in every list."""
+    machine = Machine(target, "db-1")
+    send_named(machine, "0" + "ä" * 200_000)
+    try:
+        assert "has its maximum of 0" in Machine(target, "full-1", pool="full").ask()
+        assert "does not match web-*" in machine.ask()
+        assert [one["status"] for one in target.admin.get(_request.PATH)["items"] if one["metadata"]["name"].startswith("0ä")] == [{}]
+    finally:
+        target.admin.request(_request.PATH, method="DELETE")
 
 
 def test_release_waits_for_the_agent(pools, node):

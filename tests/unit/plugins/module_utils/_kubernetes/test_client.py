@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import copy
 import http.server
 import json
 import ssl
@@ -17,6 +18,8 @@ from cryptography import x509
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 from tests import certificates
+
+path_of = _client.ApiPath.parse
 
 
 @dataclass
@@ -78,10 +81,10 @@ def serving(*responses: tuple[int, Any], context: ssl.SSLContext | None = None, 
 def test_get_and_list() -> None:
     with serving((200, {"kind": "Node"}), (404, {"message": "not found"}), (200, {"items": None}), (200, {"items": [{"a": 1}]})) as server:
         client = server.client()
-        assert client.get("/a") == {"kind": "Node"}
-        assert client.get("/b") is None
-        assert client.collection("/c") == []
-        assert client.collection("/c", query={"fieldSelector": "spec.nodeName=w 1"}) == [{"a": 1}]
+        assert client.get(path_of("/a")) == {"kind": "Node"}
+        assert client.get(path_of("/b")) is None
+        assert client.collection(path_of("/c")) == []
+        assert client.collection(path_of("/c"), query={"fieldSelector": "spec.nodeName=w 1"}) == [{"a": 1}]
     assert server.requests[-1][1] == "/c?fieldSelector=spec.nodeName%3Dw+1"
     assert len(server.connections) == 1
 
@@ -90,17 +93,17 @@ def test_client_reconnects_after_the_server_closed_the_connection() -> None:
     with serving((200, {}), close=True) as server:
         client = server.client(patience=0)
         for _number in range(3):
-            client.get("/a")
+            client.get(path_of("/a"))
     assert len(server.connections) == 3
 
 
 def test_apply_merge_delete() -> None:
     with serving((200, {}), (200, {}), (200, {}), (404, {})) as server:
         client = server.client()
-        client.apply("/a", {"x": 1}, manager="quorate", dry_run=True)
-        client.merge("/a", {"x": None}, manager="quorate")
-        assert client.delete("/a")
-        assert not client.delete("/a")
+        client.apply(path_of("/a"), {"x": 1}, manager="quorate", dry_run=True)
+        client.merge(path_of("/a"), {"x": None}, manager="quorate")
+        assert client.delete(path_of("/a"))
+        assert not client.delete(path_of("/a"))
     assert server.requests[0] == ("PATCH", "/a?fieldManager=quorate&force=true&dryRun=All", {"x": 1}, "application/apply-patch+yaml")
     assert server.requests[1] == ("PATCH", "/a?fieldManager=quorate", {"x": None}, "application/merge-patch+json")
     assert server.requests[2][2]["propagationPolicy"] == "Background"
@@ -108,7 +111,7 @@ def test_apply_merge_delete() -> None:
 
 def test_another_object_with_the_same_name_is_not_deleted() -> None:
     with serving((409, {"message": "Precondition failed: UID in precondition: a, UID in object meta: b"})) as server:
-        assert not server.client().delete("/a", uid="a")
+        assert not server.client().delete(path_of("/a"), uid="a")
     assert server.requests[0][2]["preconditions"] == {"uid": "a"}
 
 
@@ -122,7 +125,7 @@ def test_another_object_with_the_same_name_is_not_deleted() -> None:
 )
 def test_requests_are_retried_after_transient_errors(response: tuple[int, Any]) -> None:
     with serving(response, (200, {"a": 1})) as server:
-        assert server.client().get("/a") == {"a": 1}
+        assert server.client().get(path_of("/a")) == {"a": 1}
     assert len(server.requests) == 2
 
 
@@ -136,7 +139,7 @@ def test_requests_are_retried_after_transient_errors(response: tuple[int, Any]) 
 )
 def test_requests_are_not_retried(method: str, response: tuple[int, Any]) -> None:
     with serving(response) as server, pytest.raises(_client.KubernetesError):
-        server.client().request(method, "/a")
+        server.client().request(method, path_of("/a"))
     assert len(server.requests) == 1
 
 
@@ -148,7 +151,7 @@ def test_error_contains_the_request_and_the_message_of_the_api() -> None:
         "metadata": {"continue": "next"},
     }
     with serving((403, status)) as server, pytest.raises(_client.KubernetesError) as error:
-        server.client().request("GET", "/api/v1/pods")
+        server.client().request("GET", path_of("/api/v1/pods"))
     assert str(error.value) == f"GET http://127.0.0.1:{server.port}/api/v1/pods failed: pods is forbidden (HTTP 403)"
     assert (error.value.status, error.value.reason, error.value.details) == (403, "Forbidden", {"causes": [{"reason": "x"}]})
     assert error.value.continue_token == "next"
@@ -158,7 +161,7 @@ def test_no_server() -> None:
     client = _client.Client("http://127.0.0.1:1", context=None, patience=0)
     assert not client.reachable()
     with pytest.raises(_client.KubernetesError, match=r"Does kube-apiserver run on this host\?") as error:
-        client.get("/a")
+        client.get(path_of("/a"))
     assert error.value.status == 0
     with pytest.raises(_client.KubernetesError, match="did not get ready within 0 s"):
         client.wait_ready(0)
@@ -196,18 +199,33 @@ def test_discovery_is_cached_until_it_is_invalidated() -> None:
         pytest.param(_client.PODS, "web", "shop", "/api/v1/namespaces/shop/pods/web", id="namespaced object"),
         pytest.param(_client.PODS, "", "", "/api/v1/pods", id="objects of all namespaces"),
         pytest.param(_client.NODES, "m1", "ignored", "/api/v1/nodes/m1", id="cluster-scoped object ignores the namespace"),
-        pytest.param(_client.PODS, "../x", "a/b", "/api/v1/namespaces/a%2Fb/pods/..%2Fx", id="names are escaped"),
+        pytest.param(_client.PODS, "ä ?#", "%2F", "/api/v1/namespaces/%252F/pods/%C3%A4%20%3F%23", id="names are quoted"),
     ],
 )
 def test_paths(resource: _client.Resource, name: str, namespace: str, path: str) -> None:
     assert resource.path(name=name, namespace=namespace) == path
 
 
+@pytest.mark.parametrize("name", ["", ".", "..", "../x", "a/b"])
+def test_name_that_would_lead_to_another_object_is_refused(name):
+    with pytest.raises(_client.KubernetesError, match="is no name in the Kubernetes API"):
+        _client.NODES.path() / name
+
+
+def test_path_is_quoted_once():
+    path = _client.ApiPath("a b") / "c d"
+    assert (path, copy.deepcopy(path), type(copy.deepcopy(path))) == ("/a%20b/c%20d", "/a%20b/c%20d", _client.ApiPath)
+
+
+def test_value_of_a_field_adds_no_condition():
+    assert _client.with_field("metadata.name", "a,b=c\\") == {"fieldSelector": "metadata.name=a\\,b\\=c\\\\"}
+
+
 def test_warnings_are_stored_without_duplicates() -> None:
     with serving((200, {}), warning="policy/v1beta1 is deprecated") as server:
         client = server.client()
-        client.get("/a")
-        client.get("/a")
+        client.get(path_of("/a"))
+        client.get(path_of("/a"))
     assert client.warnings == ["policy/v1beta1 is deprecated"]
 
 
@@ -253,7 +271,7 @@ def test_client_certificate_from_memory(tmp_path: Path, monkeypatch: pytest.Monk
     with serving_tls(tmp_path) as (server, authority, signer):
         certificate, key, _signer = issue(signer, "client")
         context = _client.client_context(_client.Identity(certificate, key, authority))
-        assert _client.Client(f"https://127.0.0.1:{server.port}", context=context).get("/a") == {"a": 1}
+        assert _client.Client(f"https://127.0.0.1:{server.port}", context=context).get(path_of("/a")) == {"a": 1}
 
 
 def test_server_certificate_of_another_ca_is_rejected(tmp_path: Path) -> None:
@@ -263,7 +281,7 @@ def test_server_certificate_of_another_ca_is_rejected(tmp_path: Path) -> None:
         context = _client.client_context(_client.Identity(certificate, key, other))
         client = _client.Client(f"https://127.0.0.1:{server.port}", context=context, patience=0)
         with pytest.raises(_client.KubernetesError, match="is not trusted"):
-            client.get("/a")
+            client.get(path_of("/a"))
 
 
 def test_no_message_contains_the_key() -> None:
@@ -310,8 +328,8 @@ SUCCESS = frame(b'\x03{"metadata":{},"status":"Success"}')
 def test_execute_returns_the_standard_output(frames: bytes, output: str) -> None:
     with serving((101, frames + SUCCESS), (200, {"kind": "Pod"})) as server:
         client = server.client()
-        assert client.execute("/pods/a", ["/program", "-a b"]) == output
-        assert client.get("/pods/a") == {"kind": "Pod"}
+        assert client.execute(path_of("/pods/a"), ["/program", "-a b"]) == output
+        assert client.get(path_of("/pods/a")) == {"kind": "Pod"}
     assert server.requests[0][1] == "/pods/a/exec?command=%2Fprogram&command=-a+b&stdout=true&stderr=true"
 
 
@@ -327,4 +345,4 @@ def test_execute_returns_the_standard_output(frames: bytes, output: str) -> None
 )
 def test_execute_fails_without_a_status_of_success(response: tuple[int, Any], message: str) -> None:
     with serving(response) as server, pytest.raises(_client.KubernetesError, match=message):
-        server.client().execute("/pods/a", ["/program"])
+        server.client().execute(path_of("/pods/a"), ["/program"])
