@@ -26,11 +26,12 @@ class Key:
 
     name: str
     secret: bytes = dataclasses.field(repr=False)
+    created: float = dataclasses.field(default=0.0, compare=False)
 
     @classmethod
     def of(cls, entry: Mapping[str, Any]) -> Key:
         """The key of an entry of C(keys.json)."""
-        return cls(str(entry["name"]), base64.b64decode(entry["secret"]))
+        return cls(str(entry["name"]), base64.b64decode(entry["secret"]), float(entry.get("created", 0)))
 
 
 def encrypted_by(content: bytes) -> tuple[str, str] | None:
