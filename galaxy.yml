@@ -16,10 +16,8 @@ tags:
   - cluster
   - ha
 dependencies: {}
-repository: https://github.com/quorate/quorate.kubernetes
-documentation: https://github.com/quorate/quorate.kubernetes/tree/main/docs
-homepage: https://github.com/quorate/quorate.kubernetes
-issues: https://github.com/quorate/quorate.kubernetes/issues
+# The importer of Galaxy requires this field. The project has no public repository, and nobody can register a name below .invalid (RFC 2606).
+repository: https://unpublished.invalid/quorate.kubernetes
 # Only meta/, plugins/, roles/ and playbooks/ are needed at run time. The inventories are included as examples, together with the documentation.
 build_ignore:
   - .*

@@ -60,10 +60,8 @@ options:
       - Seconds to wait until all API servers deny the nodes. API servers reload their configuration at least once a minute.
     type: int
     default: 90
-seealso:
-  - name: Expel a compromised host
-    description: The procedure, step by step.
-    link: https://github.com/quorate/quorate.kubernetes/tree/main/docs/howto/compromised-host.md
+notes:
+  - The page C(docs/howto/compromised-host.md) of the collection has the procedure.
 """
 
 EXAMPLES = r"""

@@ -72,10 +72,8 @@ options:
       - ID of the run, if it already has one. Facts that were collected with this ID stay valid.
     type: str
     default: ""
-seealso:
-  - name: The topology
-    description: What the roles read from it.
-    link: https://github.com/quorate/quorate.kubernetes/tree/main/docs/architecture.md
+notes:
+  - The page C(docs/architecture.md) of the collection says what the roles read from the topology.
 """
 
 EXAMPLES = r"""

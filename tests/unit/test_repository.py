@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import fnmatch
+import os
 import re
 import subprocess
 import sys
@@ -405,6 +406,17 @@ def is_built(path: Path) -> bool:
     """Whether ansible-galaxy includes a file in the build. In its patterns, * also matches slashes."""
     ignored = load(ROOT / "galaxy.yml")["build_ignore"]
     return not any(fnmatch.fnmatch(str(part), pattern) for part in (path, *path.parents[:-1]) for pattern in ignored)
+
+
+def test_links_of_installed_pages_lead_to_installed_files() -> None:
+    pages = [path for pattern in ("*.md", "docs/**/*.md", "roles/*/README.md") for path in ROOT.glob(pattern)]
+    dead = [
+        f"{page.relative_to(ROOT)}: {link}"
+        for page in pages
+        for link in re.findall(r"\]\(([^)#:\s]+)[)#]", page.read_text(encoding="utf-8"))
+        if is_built(page.relative_to(ROOT)) and not is_built(Path(os.path.normpath(page.parent.relative_to(ROOT) / link)))
+    ]
+    assert dead == []
 
 
 def test_build_includes_all_files_that_a_run_needs() -> None:

@@ -32,7 +32,7 @@ def revision(definition: Mapping[str, Any], agent: bytes) -> str:
 
 
 def of_pool(pool: str, *, token: str, definition: Mapping[str, Any], agent: bytes) -> list[dict[str, Any]]:
-    """The token and the definition of a pool. The definition is a Secret, because it may have the passwords of registries."""
+    """The token and the definition of a pool. The definition is a Secret, because it may have the credentials of registries and of the log shipper."""
     name, identity = _model.secret_name(pool), _pool_secrets.token_id(pool)
     of_token = {
         "token-id": identity,
