@@ -15,6 +15,10 @@ ARGS ?=
 # For the target conformance: conformance, network-policy, dual-stack or a regular expression; and how many tests run at once.
 FOCUS ?= conformance
 PROCESSES ?=
+# How long test-next, simulate and soak run; the scenarios that test-next leaves out; and the seed of simulate and soak.
+MINUTES ?= 60
+SKIP ?=
+SEED ?=
 # Where the scenario journey installs the collection from: package or git.
 INSTALL ?= package
 # The versions of ansible-core for the target playbook-tests: oldest, all, or a list such as "2.19 2.20".
@@ -44,8 +48,8 @@ UPGRADE_FROM := 1.36.4
 # What a worker and its tests need in the scenario arm64.
 ARM64_PACKAGES := agnhost cni_plugins containerd coredns flannel flannel_cni kubernetes pause runc
 
-# The scenarios in LONG run only with test-all.
-LONG := arm64 cloud distributions dual_stack events external heal journey large members members_moved official one_master ordinary own_network policies pools reboot rotate runtimes server takeover team upgrade_failure virtual_address
+# The scenarios in LONG run only with test-all and test-next.
+LONG := arm64 cloud distributions dual_stack events external heal journey large members members_moved official one_master ordinary own_network policies pools reboot rotate runtimes server takeover team together upgrade_failure virtual_address
 SCENARIOS := $(patsubst molecule/%/molecule.yml,%,$(wildcard molecule/*/molecule.yml))
 CORE := $(filter-out $(LONG),$(SCENARIOS))
 
@@ -89,6 +93,10 @@ test: newest-ansible venv ## all checks and tests, except those that are marked 
 .PHONY: test-all
 test-all: newest-ansible venv ## all checks and tests
 	@tests/gate/all.sh $(SCENARIOS)
+
+.PHONY: test-next
+test-next: venv ## the long scenarios whose last pass is the oldest: MINUTES=60 SKIP="policies arm64"
+	@python -m tests.gate.next_scenarios --minutes="$(MINUTES)" $(filter-out $(SKIP) $(CORE),$(SCENARIOS))
 
 .PHONY: newest-ansible
 newest-ansible: ## say which ansible-core the tests use; with CI=true, fail if it is not the newest
@@ -153,6 +161,14 @@ molecule: tested-binaries ## test whole clusters in containers: SCENARIO=name (d
 	@$(if $(filter arm64,$(SCENARIO)),$(LAB) binaries --architecture arm64 --only $(ARM64_PACKAGES))
 	@$(if $(filter large,$(SCENARIO)),$(LAB) binaries --only kwok)
 	QUORATE_TEST_INSTALL=$(INSTALL) tests/gate/molecule.sh $(or $(SCENARIO),$(CORE))
+
+.PHONY: simulate
+simulate: test-packages ## search for faults between the features, on simulated hosts: MINUTES=60 SEED=1
+	@PYTHONPATH=collections python -m tests.simulation --minutes="$(MINUTES)" $(if $(SEED),--seed="$(SEED)") $(ARGS)
+
+.PHONY: soak
+soak: test-packages binaries ## run such sequences on the lab, under the probe: MINUTES=60 SEED=1
+	@PYTHONPATH=collections python -m tests.simulation.soak --minutes="$(MINUTES)" $(if $(SEED),--seed="$(SEED)") $(ARGS)
 
 # Neither make nor the shell may expand the regular expression.
 .PHONY: conformance

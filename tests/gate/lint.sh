@@ -17,7 +17,7 @@ types() {
     # Check plugins under ansible_collections, because they import each other by that name.
     # Use a separate cache. Running mypy by hand without MYPYPATH would break it.
     local -x MYPYPATH=collections MYPY_CACHE_DIR=.cache/mypy
-    mypy -p ansible_collections.quorate.kubernetes.plugins -p lab
+    mypy -p ansible_collections.quorate.kubernetes.plugins -p lab -m tests.gate.next_scenarios
     local code=$?
     find extensions roles -name '*.py' -exec mypy {} + && return $code
 }

@@ -9,6 +9,7 @@ export MOLECULE_GLOB="molecule/*/molecule.yml"
 # Borders would wrap long messages.
 export MOLECULE_COMMAND_BORDERS=false
 for scenario in "$@"; do
+    started=$SECONDS
     # Delete Molecule's state of an earlier failure, so that it creates the hosts again.
     molecule reset --scenario-name "$scenario" >/dev/null
     if ! molecule test --destroy=never --scenario-name "$scenario"; then
@@ -16,4 +17,6 @@ for scenario in "$@"; do
         exit 1
     fi
     molecule destroy --scenario-name "$scenario"
+    # For make test-next. A run without the long tests is no whole pass.
+    if [ -z "${QUORATE_TEST_SHORT:-}" ]; then python -m tests.gate.passes "$scenario" $((SECONDS - started)); fi
 done

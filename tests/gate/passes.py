@@ -1,0 +1,48 @@
+"""When each scenario last passed on this machine. molecule.sh records a pass: python -m tests.gate.passes SCENARIO SECONDS"""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import sys
+import time
+from pathlib import Path
+
+from lab import paths
+
+
+@dataclasses.dataclass(frozen=True)
+class Pass:
+    """The last pass of a scenario: its end in seconds since the epoch, and its duration."""
+
+    ended: float
+    seconds: float
+
+
+def default_path() -> Path:
+    """The file is in the cache of the user, so it survives `make clean` and is the same for all checkouts."""
+    return paths.cache().root / "passes.json"
+
+
+def read(path: Path) -> dict[str, Pass]:
+    """The passes by scenario. Without a readable file, no scenario counts as passed."""
+    try:
+        entries = json.loads(path.read_text(encoding="utf-8"))
+        return {name: Pass(float(entry["ended"]), float(entry["seconds"])) for name, entry in entries.items()}
+    except FileNotFoundError:
+        return {}
+    except (AttributeError, KeyError, TypeError, ValueError):
+        print(f"{path} is damaged, so no scenario counts as passed. The next pass replaces it.", file=sys.stderr)
+        return {}
+
+
+def record(path: Path, scenario: str, latest: Pass) -> None:
+    entries = {name: dataclasses.asdict(one) for name, one in {**read(path), scenario: latest}.items()}
+    path.parent.mkdir(parents=True, exist_ok=True)
+    new = path.with_suffix(".new")
+    new.write_text(json.dumps(entries, indent=2, sort_keys=True) + "\n", encoding="utf-8")
+    new.replace(path)
+
+
+if __name__ == "__main__":
+    record(default_path(), sys.argv[1], Pass(ended=round(time.time()), seconds=int(sys.argv[2])))
