@@ -1,6 +1,6 @@
 ---
 # Each released version builds a cluster and a backup. The code of this checkout takes them over, restores the backup and reports the status.
-# It needs the history of the repository.
+# From the third release on, this includes the lock, the history and the remote. It needs the history of the repository.
 scenario:
   name: takeover
   test_sequence:

@@ -16,12 +16,12 @@ from .environments import ansible_environment
 from .lab_command import ROOT
 from .playbook import Run
 
-# The one version that all releases work with. The first fails with 2.18, and none works with 2.21.
+# The one version that all releases work with. The first fails with 2.18, and the first two fail with 2.21.
 ANSIBLE = "2.19"
-# What a release writes next to its inventory, and the next version has to read.
-STATE = ("pki", "snapshots", "admin.kubeconfig", "artifacts.lock.txt")
+# What the user writes. All other files of an inventory come from runs.
+SOURCES = ("hosts.yml", "group_vars")
 # Only tests use them, and the cluster of the scenario does not.
-NOT_INSTALLED = ("agnhost", "metrics_server", "node_exporter", "otelcol_contrib")
+NOT_INSTALLED = ("agnhost", "cloud_controller", "kwok", "metrics_server", "node_exporter", "otelcol_contrib")
 
 
 @dataclass(frozen=True)
@@ -72,12 +72,15 @@ class Release:
         return path
 
     def hand_over(self, inventory: Path) -> None:
-        """Copy the CAs, backups and pinned digests into an inventory, as if its user had installed a newer collection."""
-        for name in STATE:
-            if (self.inventory / name).is_dir():
-                shutil.copytree(self.inventory / name, inventory / name)
-            else:
-                shutil.copy2(self.inventory / name, inventory / name)
+        """Copy all that the release has written into an inventory, as if its user had installed a newer collection."""
+        for path in self.inventory.iterdir():
+            if path.name not in SOURCES:
+                (shutil.copytree if path.is_dir() else shutil.copy2)(path, inventory / path.name)
+
+
+def new_checkout(inventory: Path, folder: Path) -> Path:
+    """A copy of an inventory without the files that runs have written."""
+    return shutil.copytree(inventory, folder, ignore=lambda parent, names: set(names) - set(SOURCES) if Path(parent) == inventory else ())
 
 
 def extract(commit: str, *, folder: Path, inventory: Path) -> Release:
@@ -87,6 +90,6 @@ def extract(commit: str, *, folder: Path, inventory: Path) -> Release:
     release = Release(folder / "collection", folder / "inventory")
     release.folder.mkdir()
     subprocess.run(["tar", "-x", "-C", release.folder], input=archive.stdout, check=True)
-    shutil.copytree(inventory, release.inventory)
+    new_checkout(inventory, release.inventory)
     shutil.copy(release.folder / "lab/group_vars/all.yml", release.inventory / "group_vars/all/lab.yml")
     return release

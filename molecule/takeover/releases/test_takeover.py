@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import json
+import re
 import subprocess
 import sys
 from collections.abc import Callable, Mapping
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
@@ -17,7 +20,8 @@ from tests.cluster.api import Api, connect
 from tests.cluster.etcd import all_voters, cluster_id, member_roles
 from tests.cluster.hosts import run_command
 from tests.cluster.lab_command import ROOT
-from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
+from tests.cluster.playbook import Run, assert_ok, assert_unchanged, run_playbook
+from tests.cluster.wait import wait_until
 
 SECRETS = "/api/v1/namespaces/default/secrets"
 MEMBERS = ["m1", "e2", "e3"]
@@ -30,9 +34,36 @@ RELEASES: Mapping[str, Mapping[str, Any]] = {
     "94307ed6": {"etcd_snapshot_spread": DELAY},
     # The takeover turns node_metrics off, which leaves the certificate of the metrics proxy unused.
     "679dc41d": {"etcd_snapshot_randomized_delay": DELAY, "node_metrics": True},
+    "04619ce2": {"etcd_snapshot_randomized_delay": DELAY},
 }
-# The user keeps the name that the first release had for it.
-FORMER_VARIABLE = "--extra-vars=" + json.dumps({"etcd_snapshot_spread": DELAY})
+# Later releases have the lock of the cluster, its history, and the remote.
+WITHOUT_REMOTE = ("94307ed6", "679dc41d")
+
+
+@dataclass(frozen=True)
+class Built:
+    """A cluster that a release has built. Its backup has the Secret `before`, but not the Secret `after`.
+
+    Attributes:
+        release: the release, with its own copy of the inventory.
+        variables: the option with which the release runs its playbooks.
+        api: a client with the kubeconfig that the release wrote.
+        snapshot: the name of the snapshot of the backup.
+        remote: the folder of the remote, or an empty text.
+        sent: the files that the release has sent there, with their content.
+    """
+
+    release: releases.Release
+    variables: str
+    api: Api
+    snapshot: str
+    remote: str
+    sent: Mapping[Path, bytes]
+
+    def run(self, playbook: str, *arguments: str, inventory: Path) -> Run:
+        """Run a playbook of this checkout. The user keeps the name that the first release had for a variable."""
+        variables = json.dumps({"etcd_snapshot_spread": DELAY, "cluster_remote": self.remote})
+        return run_playbook(playbook, f"--extra-vars={variables}", *arguments, inventory=inventory)
 
 
 def create_secret(api: Api, name: str) -> None:
@@ -40,57 +71,104 @@ def create_secret(api: Api, name: str) -> None:
     assert response.status == 201, response.text
 
 
-def assert_healthy(inventory: Path) -> None:
-    run = assert_ok(run_playbook("status", "--extra-vars=status_wait=120", inventory=inventory))
+def assert_healthy(built: Built, inventory: Path) -> None:
+    run = assert_ok(built.run("status", "--extra-vars=status_wait=120", inventory=inventory))
     report = json.loads((inventory / "status/status.json").read_text(encoding="utf-8"))
     assert (report["state"], report["findings"]) == ("healthy", []), run.last_lines
 
 
+def assert_restored(built: Built, snapshot: Path | str, *, inventory: Path, etcdctl: Callable[..., str]) -> None:
+    create_secret(built.api, "last")
+    assert_ok(built.run("restore", f"--extra-vars=restore_snapshot={snapshot} restore_confirmed=kubernetes", inventory=inventory))
+    assert member_roles(etcdctl, "m1") == all_voters(MEMBERS)
+    assert built.api.get(f"{SECRETS}/before")["data"] == {"key": "dmFsdWU="}
+    assert [built.api.request(f"{SECRETS}/{name}").status for name in ("after", "last")] == [404, 404]
+
+
 @pytest.fixture(scope="module", params=RELEASES)
-def api(request: pytest.FixtureRequest, inventory: Path, tmp_path_factory: pytest.TempPathFactory) -> Api:
-    """A client with the kubeconfig that a release wrote. The release has built the cluster on empty hosts, and saved the Secret `before`."""
+def built(request: pytest.FixtureRequest, inventory: Path, tmp_path_factory: pytest.TempPathFactory) -> Built:
+    """The release builds the cluster on empty hosts. With a remote, it also replaces the encryption key that its backup needs."""
     subprocess.run(["lab/clean.sh", inventory], cwd=ROOT, check=True)
     subprocess.run([sys.executable, "-m", "lab", "hosts", f"--inventory={inventory}", "--fresh"], cwd=ROOT, check=True)
     release = releases.extract(request.param, folder=tmp_path_factory.mktemp(request.param), inventory=inventory)
     release.build_programs()
-    variables = "--extra-vars=" + json.dumps({**RELEASES[request.param], "addons_coredns_template": str(release.coredns_template())})
+    remote = "" if request.param in WITHOUT_REMOTE else str(tmp_path_factory.mktemp("remote"))
+    settings = {**RELEASES[request.param], "addons_coredns_template": str(release.coredns_template())}
+    variables = "--extra-vars=" + json.dumps({**settings, "cluster_remote": remote} if remote else settings)
     assert_ok(release.run_playbook("site", variables))
-    client = connect(release.inventory / "admin.kubeconfig")
-    create_secret(client, "before")
+    api = connect(release.inventory / "admin.kubeconfig")
+    create_secret(api, "before")
     assert_ok(release.run_playbook("backup", variables))
-    create_secret(client, "after")
+    [snapshot] = (release.inventory / "snapshots").glob("*.db")
+    create_secret(api, "after")
+    if remote:
+        assert_ok(release.run_playbook("rotate_keys", variables, "--extra-vars=rotate_only=encryption"))
     release.hand_over(inventory)
-    return client
+    sent = {path: path.read_bytes() for path in Path(remote).glob("*/*")} if remote else {}
+    return Built(release, variables, api, snapshot.name, remote, sent)
 
 
-def test_site_keeps_the_cluster_and_its_data(api: Api, inventory: Path, etcdctl: Callable[..., str], hosts: Mapping[str, Host]) -> None:
+@pytest.fixture
+def with_remote(built: Built) -> Built:
+    if not built.remote:
+        pytest.skip("this release has no lock, history or remote")
+    return built
+
+
+def test_run_is_refused_while_the_release_holds_the_lock(with_remote: Built, inventory: Path, tmp_path: Path) -> None:
+    wait = f"touch {tmp_path}/paused; until [ -e {tmp_path}/go ]; do sleep 0.2; done"
+    pause = {"name": "Pause", "ansible.builtin.debug": {"msg": f"{{{{ lookup('pipe', '{wait}') }}}}"}}
+    (tmp_path / "pause.yml").write_text(json.dumps([pause]), encoding="utf-8")
+    hook = "--extra-vars=" + json.dumps({"cluster_hooks": {"before_run": str(tmp_path / "pause.yml")}})
+    with ThreadPoolExecutor(1) as threads:
+        former = threads.submit(with_remote.release.run_playbook, "site", with_remote.variables, hook)
+        try:
+            wait_until("the hook of the release", lambda: (tmp_path / "paused").exists() or former.done(), within=600)
+            assert not former.done(), former.result().last_lines
+            refused = with_remote.run("site", inventory=inventory)
+        finally:
+            (tmp_path / "go").touch()
+    assert_ok(former.result())
+    assert (refused.code != 0, "Another run is at work on this cluster" in refused.flat_output) == (True, True), refused.last_lines
+
+
+def test_site_keeps_the_cluster_and_its_data(built: Built, inventory: Path, etcdctl: Callable[..., str], hosts: Mapping[str, Host]) -> None:
     before = cluster_id(etcdctl, "m1")
-    run = assert_ok(run_playbook("site", FORMER_VARIABLE, inventory=inventory))
+    run = assert_ok(built.run("site", inventory=inventory))
     assert (cluster_id(etcdctl, "m1"), member_roles(etcdctl, "m1")) == (before, all_voters(MEMBERS))
-    assert [api.get(f"{SECRETS}/{name}")["data"] for name in ("before", "after")] == [{"key": "dmFsdWU="}] * 2
+    assert [built.api.get(f"{SECRETS}/{name}")["data"] for name in ("before", "after")] == [{"key": "dmFsdWU="}] * 2
     assert "etcd_snapshot_spread is deprecated" in run.flat_output
     assert run_command(hosts["e2"], "systemctl show --value --property=RandomizedDelayUSec etcd-snapshot.timer").strip() == "1min 17s"
 
 
-@pytest.mark.usefixtures("api")
-def test_status_is_healthy_after_one_run(inventory: Path, hosts: Mapping[str, Host]) -> None:
-    assert_healthy(inventory)
+def test_status_is_healthy_after_one_run(built: Built, inventory: Path, hosts: Mapping[str, Host]) -> None:
+    assert_healthy(built, inventory)
     # An unused certificate that is still reported is healthy today, and broken when it has expired.
     reported = json.loads(hosts["m1"].file("/var/lib/quorate/certificates.json").content_string)["certificates"]
     assert [path for path in reported if "metrics-proxy" in path or not hosts["m1"].file(path).exists] == []
     assert [path for path in SHARED_KEYS if hosts["m1"].file(path).exists] == []
 
 
-@pytest.mark.usefixtures("api")
-def test_second_run_changes_nothing(inventory: Path) -> None:
-    assert_unchanged(assert_ok(run_playbook("site", FORMER_VARIABLE, inventory=inventory)))
+def test_second_run_changes_nothing(built: Built, inventory: Path) -> None:
+    assert_unchanged(assert_ok(built.run("site", inventory=inventory)))
 
 
-def test_backup_of_the_release_is_restored(api: Api, inventory: Path, etcdctl: Callable[..., str]) -> None:
-    [snapshot] = (inventory / "snapshots").glob("*.db")
-    confirmed = f"--extra-vars=restore_snapshot={snapshot} restore_confirmed=kubernetes"
-    assert_ok(run_playbook("restore", FORMER_VARIABLE, confirmed, inventory=inventory))
-    assert member_roles(etcdctl, "m1") == all_voters(MEMBERS)
-    assert api.get(f"{SECRETS}/before")["data"] == {"key": "dmFsdWU="}
-    assert api.request(f"{SECRETS}/after").status == 404
-    assert_healthy(inventory)
+def test_history_has_the_runs_of_the_release(with_remote: Built, inventory: Path) -> None:
+    run = assert_ok(with_remote.run("history", inventory=inventory))
+    assert {"site", "rotate_keys"} <= set(re.findall(r"(\w+)(?:\.yml)?, by ", run.output)), run.last_lines
+
+
+def test_new_control_node_restores_from_the_remote_of_the_release(
+    with_remote: Built, inventory: Path, etcdctl: Callable[..., str], tmp_path: Path
+) -> None:
+    """It has only the inventory with the passphrase. The key of the snapshot is in archives that the release wrote."""
+    checkout = releases.new_checkout(inventory, tmp_path / "inventory")
+    assert_ok(with_remote.run("drill", inventory=checkout))
+    assert_restored(with_remote, "latest", inventory=checkout, etcdctl=etcdctl)
+    assert {path.parent.name for path in with_remote.sent} == {"snapshots", "state"}
+    assert [path for path, content in with_remote.sent.items() if not path.exists() or path.read_bytes() != content] == []
+
+
+def test_backup_of_the_release_is_restored(built: Built, inventory: Path, etcdctl: Callable[..., str]) -> None:
+    assert_restored(built, inventory / "snapshots" / built.snapshot, inventory=inventory, etcdctl=etcdctl)
+    assert_healthy(built, inventory)
