@@ -24,8 +24,11 @@ INSTALL ?= package
 # The versions of ansible-core for the target playbook-tests: oldest, all, or a list such as "2.19 2.20".
 ANSIBLE ?= $(if $(QUORATE_TEST_SHORT),oldest,all)
 # The tests of that target. `make test` takes only those that run the plays of site, heal and status from end to end.
-SHORT_PLAYBOOK_TESTS := test_lock.py::test_runs_on_different_workers_go_side_by_side test_heal.py test_status.py
+SHORT_PLAYBOOK_TESTS := test_lock.py::test_runs_on_different_workers_go_side_by_side test_status.py::test_healthy_cluster \
+    test_status.py::test_unreachable_hosts_are_findings test_heal.py::test_recovered_member_is_removed_from_the_record
 PLAYBOOK_TESTS := $(if $(QUORATE_TEST_SHORT),$(addprefix tests/unit/playbooks/,$(SHORT_PLAYBOOK_TESTS)),tests/unit/playbooks)
+# One worker runs all tests of a file, so that it builds their shared cluster once. In the order of the files, the slow ones are not last.
+BY_FILE := --numprocesses 2 --dist loadfile --no-loadscope-reorder
 
 VENV ?= .venv
 # ansible-test and Molecule must find the programs of the virtual environment before those of pyenv.
@@ -52,6 +55,8 @@ ARM64_PACKAGES := agnhost cni_plugins containerd coredns flannel flannel_cni kub
 LONG := arm64 cloud distributions dual_stack events external heal journey large members members_moved official one_master ordinary own_network policies pools reboot rotate runtimes server takeover team together upgrade_failure virtual_address
 SCENARIOS := $(patsubst molecule/%/molecule.yml,%,$(wildcard molecule/*/molecule.yml))
 CORE := $(filter-out $(LONG),$(SCENARIOS))
+# Of the programs that only tests need, `make test` builds these.
+SHORT_PACKAGES := agnhost otelcol_contrib $(if $(filter default,$(CORE)),metrics_server)
 
 ##@ A cluster on this machine
 
@@ -95,8 +100,12 @@ test-all: newest-ansible venv ## all checks and tests
 	@tests/gate/all.sh $(SCENARIOS)
 
 .PHONY: test-next
-test-next: venv ## the long scenarios whose last pass is the oldest: MINUTES=60 SKIP="policies arm64"
-	@python -m tests.gate.next_scenarios --minutes="$(MINUTES)" $(filter-out $(SKIP) $(CORE),$(SCENARIOS))
+test-next: venv ## the parts of test-all whose last pass is the oldest: MINUTES=60 SKIP="policies arm64"
+	@python -m tests.gate.next_scenarios --minutes="$(MINUTES)" $(filter-out $(SKIP),$(filter $(LONG),$(SCENARIOS)) checks $(CORE))
+
+.PHONY: checks
+checks: newest-ansible venv ## all of test-all except the scenarios
+	@tests/gate/all.sh
 
 .PHONY: newest-ansible
 newest-ansible: ## say which ansible-core the tests use; with CI=true, fail if it is not the newest
@@ -108,20 +117,20 @@ lint: venv ## check style and types: ruff, mypy, yamllint, ansible-lint, changel
 
 .PHONY: unit
 unit: venv ## unit tests
-	@pytest tests/unit --numprocesses 2 $(ARGS)
+	@pytest tests/unit $(BY_FILE) $(ARGS)
 
 .PHONY: playbook-tests
 playbook-tests: ## the unit tests of playbooks with other versions of ansible-core: ANSIBLE=2.18 (default: all)
-	@tests/gate/with_ansible.sh "$(ANSIBLE)" $(PLAYBOOK_TESTS) --numprocesses 2 $(ARGS)
+	@tests/gate/with_ansible.sh "$(ANSIBLE)" $(PLAYBOOK_TESTS) $(BY_FILE) $(ARGS)
 
 .PHONY: interface-tests
 interface-tests: ## test the private interfaces of ansible-core that the collection needs, with each other version
 	@tests/gate/with_ansible.sh all tests/unit/plugins/plugin_utils/test_ansible.py $(ARGS)
 
-# `make test` leaves the lab and the tests to the target lint, because pylint is slow.
+# `make test` leaves pylint, the lab and the tests to the target lint.
 .PHONY: sanity
 sanity: venv ## run ansible-test sanity
-	@tests/gate/ansible_test.sh sanity --venv $(if $(QUORATE_TEST_SHORT),--exclude=lab/ --exclude=molecule/ --exclude=tests/) $(ARGS)
+	@tests/gate/ansible_test.sh sanity --venv $(if $(QUORATE_TEST_SHORT),--skip-test=pylint --exclude=lab/ --exclude=molecule/ --exclude=tests/) $(ARGS)
 
 .PHONY: importer
 importer: collection ## check the built collection with the importer of Galaxy and Automation Hub
@@ -133,7 +142,12 @@ test-packages: venv ## install the Debian packages that the lab and the tests ne
 
 .PHONY: tested-binaries
 tested-binaries: test-packages ## download or build the programs for all tests
-	@$(LAB) binaries --tests --etcd $(TESTED_ETCD)
+	@$(LAB) binaries $(if $(QUORATE_TEST_SHORT),,--tests) --etcd $(TESTED_ETCD)
+	$(if $(QUORATE_TEST_SHORT),$(LAB) binaries --only $(SHORT_PACKAGES))
+
+.PHONY: upgrade-binaries
+upgrade-binaries: setup ## download or build the programs that the upgrade scenarios start from
+	@$(LAB) binaries --kubernetes $(UPGRADE_FROM)
 
 .PHONY: host-image
 host-image: setup ## build the image of the containers

@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
 # Run all checks and tests. Stop at the first failure. At the end, print the number of passed, failed and skipped tests.
-# Scenarios wait for a third of their time. Static checks and tests that may run slowly use that time, in the background.
-# usage: all.sh SCENARIO ...
+# Integration tests and scenarios wait for much of their time. Builds, static checks and tests that may run slowly use that time, in the background.
+# usage: all.sh [SCENARIO ...]
 set -euo pipefail
 
-# These scenarios measure no gaps between requests, so the checks run beside them. The smallest clusters come first: they leave most time.
-UNTIMED=(single restore members heal default)
+# These scenarios tolerate a busy machine, so the checks run beside them. The smallest clusters come first: they leave most time.
+UNTIMED=(single restore members heal together default)
+# Those that use one processor come first. The unit tests use two, so none is idle at the end.
+CHECKS=(sanity lint untimed-integration importer interface-tests playbook-tests unit)
 
 cd "$(dirname "$0")/../.."
 mkdir -p .cache
@@ -39,14 +41,13 @@ background() {
 }
 trap 'for pid in "${pids[@]}"; do kill -- "-$pid" 2>/dev/null || true; done' EXIT
 
-# Show the log of a command in the background until another command ends.
-with_log() {
-    local name=$1
-    shift
-    tail --follow --lines=3 --pid="${pids[$name]}" ".cache/$name.log" &
-    local tail_pid=$!
-    "$@"
-    kill "$tail_pid" 2>/dev/null || true
+# Wait for a build in the background, and show its progress.
+follow() {
+    tail --follow --lines=5 --pid="${pids[$1]}" ".cache/$1.log" &
+    local code=0 tail_pid=$!
+    wait "${pids[$1]}" || code=$?
+    wait "$tail_pid"
+    return "$code"
 }
 
 # Wait for a command in the background, and print its output.
@@ -63,15 +64,25 @@ scenario() {
 }
 
 step packages make test-packages
-background binaries make tested-binaries host-image
-with_log binaries step "binaries for integration" make integrated-binaries
+step "binaries for integration" make integrated-binaries
+# Builds in the foreground would starve the checks, so all others run in the background too.
+background checks make --jobs=2 --output-sync=target --keep-going "${CHECKS[@]}"
+if [ $# -gt 0 ]; then background binaries make tested-binaries host-image; fi
 step integration make timed-integration
-background checks make --jobs=2 --output-sync=target --keep-going unit playbook-tests interface-tests untimed-integration lint sanity importer
-with_log binaries step "binaries and host image" make tested-binaries host-image
+if [ $# -gt 0 ]; then
+    step binaries follow binaries
+    background upgrade-binaries make upgrade-binaries
+fi
 for name in "${UNTIMED[@]}"; do
     if [[ " $* " == *" $name "* ]]; then scenario "$name"; fi
 done
 step checks finish checks
+if [ $# -gt 0 ]; then
+    step upgrade-binaries follow upgrade-binaries
+else
+    # For make test-next.
+    python -m tests.gate.passes checks "$SECONDS"
+fi
 for name in "$@"; do
     if [[ " ${UNTIMED[*]} " != *" $name "* ]]; then scenario "$name"; fi
 done

@@ -20,7 +20,7 @@ copy=$("$here/copy_collection.sh")
 cd "$copy"
 
 # ansible-test 2.22 installs a dependency of pylint from GitHub. So that only package registries are needed, 2.21 runs this one test.
-if [ "$1" = sanity ] && [[ " $* " != *" --test"* ]] && [[ $(ansible-test --version) == *" 2.22."* ]]; then
+if [ "$1" = sanity ] && [[ " $* " != *" --test"* && " $* " != *" --skip-test=pylint "* ]] && [[ $(ansible-test --version) == *" 2.22."* ]]; then
     ansible-test "$@" --skip-test pylint
     environment=$("$here/ansible_environment.sh" 2.21)
     # With the Python of the other tests. The pip in an older one may not trust the CAs of this machine, which a mirror of PyPI can need.

@@ -13,6 +13,9 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from tests.gate import passes
 from tests.gate.passes import Pass
 
+# All tests that need no cluster take their turn like a scenario.
+CHECKS = "checks"
+
 
 @dataclasses.dataclass(frozen=True)
 class Result:
@@ -49,17 +52,21 @@ def summary(results: Sequence[Result], scenarios: Iterable[str], known: Mapping[
     yield "Next, the oldest pass first:"
     yield from (f"  {name:<16} {last_pass(name)}" for name in oldest_first(scenarios, known))
     for failed in (one.scenario for one in results if not one.passed):
-        yield f"To run it again: make molecule SCENARIO={failed}. To go on without it: make test-next SKIP={failed}"
+        yield f"To run it again: {' '.join(_command(failed))}. To go on without it: make test-next SKIP={failed}"
 
 
 def _minutes(seconds: float) -> str:
     return f"{math.ceil(seconds / 60)} min"
 
 
-def _molecule(scenario: str) -> Result:
-    print(f"\n=== {time.strftime('%H:%M:%S')}: molecule {scenario}", flush=True)
+def _command(scenario: str) -> list[str]:
+    return ["make", CHECKS] if scenario == CHECKS else ["make", "molecule", f"SCENARIO={scenario}"]
+
+
+def _run(scenario: str) -> Result:
+    print(f"\n=== {time.strftime('%H:%M:%S')}: {' '.join(_command(scenario))}", flush=True)
     began = time.monotonic()
-    code = subprocess.run(["make", "molecule", f"SCENARIO={scenario}"], check=False).returncode
+    code = subprocess.run(_command(scenario), check=False).returncode
     return Result(scenario, passed=code == 0, seconds=time.monotonic() - began)
 
 
@@ -75,7 +82,7 @@ def main(arguments: Sequence[str]) -> int:
     parser.add_argument("scenarios", nargs="+", metavar="SCENARIO")
     options = parser.parse_args(arguments)
     path = passes.default_path()
-    results = list(run_within(options.minutes * 60, options.scenarios, known=passes.read(path), run=_molecule))
+    results = list(run_within(options.minutes * 60, options.scenarios, known=passes.read(path), run=_run))
     print("", *summary(results, options.scenarios, passes.read(path)), sep="\n")
     return 0 if results and all(one.passed for one in results) else 1
 

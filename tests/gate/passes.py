@@ -1,9 +1,10 @@
-"""When each scenario last passed on this machine. molecule.sh records a pass: python -m tests.gate.passes SCENARIO SECONDS"""
+"""When each scenario last passed on this machine. This records a pass: python -m tests.gate.passes SCENARIO SECONDS"""
 
 from __future__ import annotations
 
 import dataclasses
 import json
+import os
 import sys
 import time
 from pathlib import Path
@@ -44,5 +45,6 @@ def record(path: Path, scenario: str, latest: Pass) -> None:
     new.replace(path)
 
 
-if __name__ == "__main__":
+# A run without the long tests is no whole pass.
+if __name__ == "__main__" and not os.environ.get("QUORATE_TEST_SHORT"):
     record(default_path(), sys.argv[1], Pass(ended=round(time.time()), seconds=int(sys.argv[2])))

@@ -66,7 +66,7 @@ def test_only_whole_passes_are_recorded(run_next):
     assert run_next("--minutes=60", "a")[::2] == (0, ["a"])
     code, output, recorded = run_next("--minutes=60", "a", "b", "broken")
     assert (code, recorded) == (1, ["a", "b"])
-    assert "molecule a" not in output
+    assert "SCENARIO=a" not in output
     assert "first: broken has never passed a passed at" in output
 
 

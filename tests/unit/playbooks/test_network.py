@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from tests.bench.played.cluster import Cluster
 
 ENGINE = "kube-network-policies"
@@ -30,6 +32,7 @@ def test_policies_begin_only_when_the_inventory_asks(tmp_path):
     assert ENGINE in cluster.host(worker).state["components"]
 
 
+@pytest.mark.long
 def test_settings_of_kubespray_and_ceph_keep_their_meaning(tmp_path):
     cluster = Cluster(tmp_path, masters=1)
     cluster.add_workers(1)

@@ -230,8 +230,12 @@ def reboot(tmp_path: Path) -> Callable[..., Run]:
 NO_REASON = {"reasons": [], "planned": False, "rebooted": False, "boot": "1"}
 
 
-def test_hosts_reboot_one_after_the_other_behind_checks(reboot: Callable[..., Run]) -> None:
-    """Leaders come last. `reboot` in the log also means that the playbook heal could not take the lock at that time."""
+def test_hosts_reboot_one_after_the_other_behind_checks(reboot: Callable[..., Run], monkeypatch) -> None:
+    """Leaders come last, also with another strategy in the configuration.
+
+    `reboot` in the log also means that the playbook heal could not take the lock at that time.
+    """
+    monkeypatch.setenv("ANSIBLE_STRATEGY", "free")
     run = reboot(observed={name: {"reboot": NO_REASON} for name in ("w2", "w3")})
     assert run.code == 0, run.output
     assert run.reboots == ["m3", "m2", "m1", "w1"]
@@ -248,6 +252,7 @@ def test_hosts_reboot_one_after_the_other_behind_checks(reboot: Callable[..., Ru
         "m3: file",
     ]
     assert "kubelet: restarted on" in run.output
+    assert "WARNING" not in run.output
 
 
 def test_other_api_servers_are_checked_even_if_this_one_was_down(reboot: Callable[..., Run]) -> None:
@@ -273,21 +278,6 @@ def test_run_fails_if_a_host_does_not_show_its_steps(reboot: Callable[..., Run],
     assert "after_run m1" not in hook_calls(run.output)
 
 
-def test_plays_keep_their_order_with_another_strategy_in_the_configuration(reboot: Callable[..., Run], monkeypatch) -> None:
-    monkeypatch.setenv("ANSIBLE_STRATEGY", "free")
-    run = reboot(observed={name: {"reboot": NO_REASON} for name in ("m1", "w1", "w2", "w3")})
-    assert run.code == 0, run.output
-    assert run.reboots == ["m3", "m2"]
-    assert "WARNING" not in run.output
-
-
-def test_check_mode_lists_the_hosts_and_reasons(reboot: Callable[..., Run]) -> None:
-    run = reboot("--check", observed={name: {"reboot": NO_REASON} for name in MASTERS})
-    assert run.code == 0, run.output
-    assert run.reboots == []
-    assert f"1. w1: reboot host ({KERNEL}); before, its pods have moved;" in run.output
-
-
 def test_same_command_continues_an_interrupted_run(reboot: Callable[..., Run]) -> None:
     cordoned = {
         "metadata": {"name": "w1", "labels": {}, "annotations": {"quorate.io/cordoned-by": "quorate"}},
@@ -310,9 +300,11 @@ def test_run_that_was_interrupted_after_the_last_reboot_is_only_finished(reboot:
 
 
 @pytest.mark.parametrize("options", [(), ("--check",)])
-def test_hooks_run_around_each_step(options: tuple[str, ...], reboot: Callable[..., Run], tmp_path: Path) -> None:
+def test_steps_are_listed_and_hooks_run_around_them(options: tuple[str, ...], reboot: Callable[..., Run], tmp_path: Path) -> None:
     run = reboot(*options, "--limit", "m2,w1", write_hooks(tmp_path), observed={"m2": {"reboot": NO_REASON}})
     assert run.code == 0, run.output
+    assert run.reboots == ([] if options else ["w1"])
+    assert f"1. w1: reboot host ({KERNEL}); before, its pods have moved;" in run.output
     assert hook_calls(run.output) == [
         "before_run m2",
         "before_host reboot_hosts w1",

@@ -31,6 +31,11 @@ def cluster(built):
     return found
 
 
+def long(*values):
+    """A further case of a test. Each one costs a whole run."""
+    return pytest.param(*values, marks=pytest.mark.long)
+
+
 def tasks(run) -> dict[str, int]:
     """How many tasks each worker has had."""
     rows = re.findall(r"(?m)^(w\d+) +: ok=(\d+) .* skipped=(\d+)", run.output)
@@ -86,7 +91,7 @@ def test_template_of_the_user_is_rendered_for_each_worker(cluster, tmp_path, req
 
 
 @pytest.mark.parametrize(
-    "broken", [{"fails": ["host_facts"]}, {"hangs": True}, {"fails": ["certificates"]}, {"fails": ["components"]}], ids=str
+    "broken", [long({"fails": ["host_facts"]}), {"hangs": True}, long({"fails": ["certificates"]}), {"fails": ["components"]}], ids=str
 )
 def test_one_broken_worker_of_eleven_does_not_stop_the_others(cluster, broken):
     (new,) = cluster.add_workers(1)
@@ -103,7 +108,7 @@ def test_one_broken_worker_of_eleven_does_not_stop_the_others(cluster, broken):
     assert "hangs" in broken or "No space left on device" in summary
 
 
-@pytest.mark.parametrize(("hosts", "code"), [(["w0002"], 4), (["w0002", "w0003"], 2), (["m1"], 2)], ids=str)
+@pytest.mark.parametrize(("hosts", "code"), [(["w0002"], 4), (["w0002", "w0003"], 2), long(["m1"], 2)], ids=str)
 def test_only_a_few_workers_that_are_not_ready_do_not_hold_up_the_add_ons(cluster, hosts, code):
     for name in hosts:
         edit(cluster, name, lambda state: state["node"]["status"]["conditions"][-1].update(status="False", message="PLEG is not healthy"))
@@ -114,7 +119,7 @@ def test_only_a_few_workers_that_are_not_ready_do_not_hold_up_the_add_ons(cluste
     assert re.search(rf"{hosts[0]}: .*PLEG is not healthy", run.output.partition("SUMMARY")[2])
 
 
-@pytest.mark.parametrize("hosts", [["m1"], ["w0002", "w0003"]], ids=["a master", "too many workers"])
+@pytest.mark.parametrize("hosts", [["m1"], long(["w0002", "w0003"])], ids=["a master", "too many workers"])
 def test_other_failures_stop_the_run_before_a_restart(cluster, hosts):
     for name in hosts:
         edit(cluster, name, lambda state: state.update(fails=["certificates"], certificates=dict([*state["certificates"].items()][1:])))
