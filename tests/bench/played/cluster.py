@@ -2,27 +2,33 @@
 
 from __future__ import annotations
 
+import copy
 import dataclasses
 import datetime
 import ipaddress
 import json
 import os
 import re
+import select
 import shutil
 import subprocess
 import sys
 import time
+from collections.abc import Callable
 from pathlib import Path
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
-from tests.bench.played.host import KEY, Host
+from tests.bench.played.host import Host
+from tests.bench.played.machine import CHECK, KEY
 from tests.bench.played.server import serve
+from tests.cluster.playbook import kill_process_tree
 from tests.runner import prepare_job
 
 ROOT = Path(__file__).resolve().parents[3]
 MINORS = ("1.36", "1.37")
 FIRST_ADDRESS = ipaddress.ip_address("198.18.0.10")  # of the range for benchmarks
+KEEPER_SECONDS = 30
 
 
 @dataclasses.dataclass(frozen=True)
@@ -64,6 +70,10 @@ class Cluster:
             "workers_batch": "10%",
         }
         self.groups = {"masters": {}, "workers": {}}
+        self.collection = ROOT
+        """The checkout whose playbooks run."""
+        self.watch: Callable[[str, str, dict, dict], None] | None = None
+        """Gets host, module, arguments and answer after each call."""
         for minor in MINORS:
             for package, entry in _component_table.artifacts().items():
                 (programs := folder / "programs" / package / _component_table.versions(minor)[package] / "amd64").mkdir(
@@ -73,6 +83,14 @@ class Cluster:
                     (programs / name).write_text(str(programs / name))
         for number in range(1, masters + 1):
             self.add("masters", f"m{number}")
+
+    def copy(self, folder: Path) -> Cluster:
+        """An independent cluster in the same state, in a new folder."""
+        other = copy.copy(self)
+        other.folder = shutil.copytree(self.folder, folder, symlinks=True, dirs_exist_ok=True)
+        other.inventory, other._states, other.groups = folder / "inventory", folder / "hosts", copy.deepcopy(self.groups)
+        other.variables = json.loads(json.dumps(self.variables).replace(str(self.folder), str(folder)))
+        return other
 
     def host(self, name: str) -> Host:
         return Host(self._states, name)
@@ -115,8 +133,9 @@ class Cluster:
             host.state["node"] = json.loads(node.replace(first, host.name))
             host.save()
 
-    def playbook(self, name: str, *arguments: str) -> Run:
-        return self._run("playbook", f"quorate.kubernetes.{name}", *arguments)
+    def playbook(self, name: str, *arguments: str, kill_after: tuple[str, int] | None = None) -> Run:
+        """C(kill_after) is a host and a number. The run is killed when so many calls have changed this host, before it gets the last answer."""
+        return self._run("playbook", f"quorate.kubernetes.{name}", *arguments, kill_after=kill_after)
 
     def ping(self) -> Run:
         return self._run("adhoc", "all", "--module-name=ping")
@@ -137,28 +156,64 @@ class Cluster:
         (folder / "hosts.json").write_text(json.dumps({"all": {"vars": self.variables}, **groups}))
         return folder / "hosts.json"
 
-    def _run(self, program: str, *arguments: str) -> Run:
+    def _run(self, program: str, *arguments: str, kill_after: tuple[str, int] | None = None) -> Run:
         command = [sys.executable, "-m", "ansible", program, "-i", self._write_inventory(self.inventory), *arguments]
-        return self._execute(command, {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg")})
+        return self._execute(command, {"ANSIBLE_CONFIG": str(self.collection / "ansible.cfg")}, kill_after)
 
-    def _execute(self, command: list, settings: dict[str, str]) -> Run:
+    def _execute(self, command: list, settings: dict[str, str], kill_after: tuple[str, int] | None = None) -> Run:
         environment = {
             **settings,
             "ANSIBLE_CONNECTION_PLUGINS": str(Path(__file__).with_name("connection_plugins")),
             "ANSIBLE_NOCOLOR": "1",
+            "QUORATE_PLAYED_HOSTS": str(self._states),
         }
         began, memory, log, calls = time.monotonic(), 0.0, self.folder / "output.log", []
-        with serve(self._states, calls) as hosts, log.open("w") as output:
+        victim, changes_left = kill_after or ("", -1)
+
+        def watch(name: str, module: str, arguments: dict, answer: dict) -> bool:
+            nonlocal changes_left
+            if self.watch:
+                self.watch(name, module, arguments, answer)
+            counts = name == victim and bool(answer.get("changed")) and not arguments.get(CHECK)
+            changes_left -= counts
+            return counts and changes_left == 0
+
+        # The keepers of the lock outlive the run. They inherit this pipe, so its end shows that they have released their claims.
+        keepers, inherited = os.pipe()
+        with serve(self._states, calls, watch) as hosts, log.open("w") as output, open(keepers, "rb"):
             environment = {**os.environ, **environment, "QUORATE_PLAYED": hosts}
-            process = subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
+            process = subprocess.Popen(
+                command, env=environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output, pass_fds=[inherited]
+            )
+            os.close(inherited)
             looked = began
             while not (ended := os.wait4(process.pid, os.WNOHANG))[0]:
                 time.sleep(0.05)
+                if changes_left == 0 and _waits_for_one_host(process.pid):
+                    kill_process_tree(process.pid)
                 if time.monotonic() - looked > 1:
                     memory, looked = max(memory, _memory(process.pid)), time.monotonic()
             seconds = time.monotonic() - began
+            select.select([keepers], [], [], KEEPER_SECONDS)
         process.returncode = os.waitstatus_to_exitcode(ended[1])
         return Run(process.returncode, log.read_text(), seconds, ended[2].ru_utime + ended[2].ru_stime, memory, calls)
+
+
+def _waits_for_one_host(process: int) -> bool:
+    """Whether the other hosts have finished the task. A kill at that moment leaves the same state each time."""
+    for _look in range(10):
+        children = Path(f"/proc/{process}/task/{process}/children").read_text().split()
+        if sum(map(_lives, children)) > 1:
+            return False
+        time.sleep(0.05)
+    return True
+
+
+def _lives(process: str) -> bool:
+    try:
+        return Path(f"/proc/{process}/stat").read_text().rpartition(")")[2].split()[0] != "Z"
+    except OSError:
+        return False
 
 
 def _memory(process: int) -> float:

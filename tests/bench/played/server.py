@@ -9,13 +9,15 @@ import socketserver
 import tempfile
 import threading
 import traceback
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from tests import claims
 from tests.bench.played.host import Host
 
 ARGUMENTS = "ANSIBLE_MODULE_ARGS"
+Watch = Callable[[str, str, dict, dict], bool]
+"""Gets host, module, arguments and answer after each call. Returns whether the answer is held back."""
 
 
 def call_of(program: str) -> tuple[str, dict]:
@@ -27,7 +29,7 @@ def call_of(program: str) -> tuple[str, dict]:
 
 
 @contextlib.contextmanager
-def serve(folder: Path, calls: list[tuple[str, str, dict]]) -> Iterator[str]:
+def serve(folder: Path, calls: list[tuple[str, str, dict]], watch: Watch) -> Iterator[str]:
     """Answer for the hosts of a folder, one call at a time. Yields the socket. Each call is added to the list."""
 
     hanging = []
@@ -43,9 +45,7 @@ def serve(folder: Path, calls: list[tuple[str, str, dict]]) -> Iterator[str]:
                 self.wfile.write(b"/root/.ansible/tmp/played")
                 return
             if host.state.get("hangs"):
-                # The connection stays open, and other hosts go on answering.
-                hanging.append(self.request.dup())
-                self.request.close()
+                self.hang()
                 return
             if claims.is_script(program.encode()):
                 self.wfile.write(b"\n" if "sh" in host.state.get("fails", ()) else claims.run(program.encode(), root=host.root))
@@ -54,15 +54,23 @@ def serve(folder: Path, calls: list[tuple[str, str, dict]]) -> Iterator[str]:
                 module, arguments = call_of(program)
                 calls.append((name, module, arguments))
                 answer = host.answer(module, arguments)
+                if watch(name, module, arguments, answer):
+                    self.hang()
+                    return
             except Exception:
                 answer = {"failed": True, "msg": f"The played host cannot answer: {traceback.format_exc()}"}
             self.wfile.write(json.dumps(answer).encode())
+
+        def hang(self):
+            """The connection stays open, and other hosts go on answering."""
+            hanging.append(self.request.dup())
+            self.request.close()
 
     class Server(socketserver.UnixStreamServer):
         request_queue_size = 256
 
     with tempfile.TemporaryDirectory() as temporary, Server(f"{temporary}/socket", Handler) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
+        threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
         try:
             yield f"{temporary}/socket"
         finally:

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import os
+import shutil
 import socket
+from pathlib import Path
 
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.connection import ConnectionBase
@@ -11,7 +13,7 @@ from ansible.plugins.connection import ConnectionBase
 DOCUMENTATION = """
 name: played
 short_description: Reaches played hosts
-description: [The variable QUORATE_PLAYED of the environment names the Unix socket on which they answer.]
+description: ["In the environment, QUORATE_PLAYED names the Unix socket on which they answer, and QUORATE_PLAYED_HOSTS their folder."]
 author: quorate.kubernetes contributors
 extends_documentation_fragment: [connection_pipelining]
 """
@@ -37,10 +39,14 @@ class Connection(ConnectionBase):
         return 0, answer, b""
 
     def put_file(self, in_path, out_path):
-        pass
+        self._on_host(out_path).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(in_path, self._on_host(out_path))
 
     def fetch_file(self, in_path, out_path):
-        raise NotImplementedError
+        shutil.copyfile(self._on_host(in_path), out_path)
+
+    def _on_host(self, path):
+        return Path(os.environ["QUORATE_PLAYED_HOSTS"], self._play_context.remote_addr, str(path).lstrip("/"))
 
     def close(self):
         self._connected = False

@@ -1,0 +1,186 @@
+"""The API on played hosts. An API server is ready if it has an etcd with quorum, and the keys of the stored Secrets."""
+
+from __future__ import annotations
+
+import base64
+import functools
+import json
+import re
+import time
+
+import yaml
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model as _etcd_model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _api_servers, _node_plan, _object_record
+from tests.bench.played.etcd import EVENTS, Member, Store
+from tests.bench.played.machine import CHECK, Failure
+
+API_SERVER = "kube-apiserver"
+ENCRYPTION = "/etc/kubernetes/kube-apiserver/encryption.yaml"
+BALANCER = "/etc/kubernetes/load-balancer/haproxy.cfg"
+ETCD_BALANCER = "/etc/kubernetes/etcd-load-balancer/haproxy.cfg"
+CONDITIONS = {"NetworkUnavailable": "False", "MemoryPressure": "False", "DiskPressure": "False", "PIDPressure": "False", "Ready": "True"}
+NO_KEY = {"name": "", "secret": ""}
+
+
+@functools.lru_cache
+def _keys(configuration: str) -> list[dict[str, str]]:
+    """The keys of an API server for Secrets. The first one encrypts."""
+    resources = (yaml.safe_load(configuration) or {}).get("resources") or [{"providers": [{"identity": {}}]}]
+    return [key for provider in resources[0]["providers"] for one in provider.values() for key in one.get("keys", [NO_KEY])]
+
+
+class Server(Member):
+    """C(node) in its state is its Node in the API."""
+
+    def api_problem(self) -> str:
+        """Why its API server is not ready; empty if it is."""
+        if not self.runs(API_SERVER):
+            return "connection refused"
+        try:
+            stored = self._storage().content["secrets"].values()
+        except _etcd_model.EtcdError:
+            return "it answers 500: [-]etcd failed"
+        unknown = sorted({key["name"] for key in stored if key not in self._keys()})
+        return f"it answers 500: [-]informer-sync failed: it cannot decrypt Secrets with the key {unknown[0]}" if unknown else ""
+
+    def nodes(self, names=None) -> dict[str, dict]:
+        """The Nodes by name. Those without a running kubelet are NotReady."""
+        found = {}
+        for host in self.everyone() if names is None else [self.other(name) for name in names if (self.folder / f"{name}.json").exists()]:
+            if node := host.state["node"]:
+                lost = [
+                    {**one, "status": "Unknown", "message": "Kubelet stopped posting node status."} for one in node["status"]["conditions"]
+                ]
+                found[host.name] = node if host.runs("kubelet") else {**node, "status": {**node["status"], "conditions": lost}}
+        return found
+
+    def _keys(self) -> list[dict[str, str]]:
+        return _keys(self.state["contents"].get(ENCRYPTION, ""))
+
+    def _storage(self) -> Store:
+        listed = re.search(r"--etcd-servers=([^\s\"]+)", self.state["contents"][f"/etc/systemd/system/{API_SERVER}.service"])[1].split(",")
+        servers = self.balanced(ETCD_BALANCER) if listed == ["https://127.0.0.1:7379"] else listed
+        return self.reach([one for one in servers if not one.endswith(f":{EVENTS.port}")])
+
+    def _ready_server(self, url: str = "") -> Server | None:
+        """The API server that answers at a URL. Without one, or at the port of the load balancer, any that this host knows."""
+        if url.endswith(":6443") and (named := self.at(url)):
+            return None if named.api_problem() else named
+        hosts = map(self.at, self.balanced(BALANCER)) if BALANCER in self.state["contents"] else self.everyone()
+        return next((host for host in hosts if host and not host.api_problem()), None)
+
+    def _server(self, given) -> Server:
+        if not (found := self._ready_server(given.get("server", ""))):
+            raise Failure(f"No API server is ready at {given.get('server')}.")
+        return found
+
+    def _problem_at(self, url: str) -> str:
+        host = self.at(url)
+        return host.api_problem() if host else "no route to host"
+
+    def _write_secret(self) -> None:
+        """Clients write through each API server that becomes ready."""
+        store = self._storage()
+        store.content["secrets"][f"/registry/secrets/default/{self.name}"] = self._keys()[0]
+        store.save()
+
+    def _register(self) -> None:
+        now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+        about = {"lastHeartbeatTime": now, "lastTransitionTime": now, "reason": "KubeletSaysSo", "message": "kubelet has enough of it"}
+        new = {
+            "metadata": {"name": self.name, "labels": {"kubernetes.io/hostname": self.name}, "annotations": {}},
+            "spec": {"podCIDR": "10.244.0.0/24", "providerID": None, "taints": None, "unschedulable": None},
+        }
+        status = {
+            "conditions": [{"type": kind, "status": value, **about} for kind, value in CONDITIONS.items()],
+            "nodeInfo": {"kubeletVersion": f"v{self.version('kubelet')}", "architecture": "amd64"},
+        }
+        self.state["node"] = {**(self.state["node"] or new), "status": status}
+
+    def _observe_objects(self) -> dict | None:
+        if self.api_problem():
+            return None
+        stored = self._storage().content["objects"]
+        return {record: digest if stored.get(record) == digest else None for record, digest in self.state["objects"].items()}
+
+    def manifests(self, given):
+        result = {"changed": True, "objects": [], "waiting": []}
+        if given.get(CHECK) and not self._ready_server(given.get("server", "")):
+            return result
+        store, objects, record = self._server(given)._storage(), json.loads(given["documents"]), given.get("record")
+        digest = _object_record.wanted_digest(objects, manager="quorate")
+        result["changed"] = not record or store.content["objects"].get(record) != digest
+        if given.get(CHECK):
+            return result
+        for one in (one for one in objects if one.get("type") == "bootstrap.kubernetes.io/token"):
+            store.content["tokens"][one["metadata"]["name"]] = base64.b64decode(one["data"]["token-secret"]).decode()
+        if record:
+            store.content["objects"][record] = self.state["objects"][record] = digest
+        store.save()
+        self.save()
+        return result
+
+    def node(self, given):
+        if given.get(CHECK) and not self._ready_server(given.get("server", "")):
+            return _node_plan.report_without_server(given)
+        self._server(given)
+        wants = _node_plan.all_wanted(given)
+        nodes = self.nodes({*(want.name for want in wants), *given.get("wait_ready", ())})
+        changes = _node_plan.changes(given.get("state", "present"), wants, nodes, by="quorate", force=False)
+        for change in () if given.get(CHECK) else (one for one in changes if one.before):
+            host, after = self.other(change.name), change.after
+            kept = {"status": host.state["node"]["status"]}
+            host.state["node"] = after and {**after, **kept, "spec": {"taints": None, "unschedulable": None, **after["spec"]}}
+            host.save()
+        late = {name: line for name in given.get("wait_ready", ()) for line in _node_plan.not_ready([name], nodes)}
+        result = {**_node_plan.report(changes), "waiting": [], "daemonset_pods": [], "not_ready": late}
+        return {**result, "failed": True, "msg": ". ".join(late.values())} if late and not given.get(CHECK) else result
+
+    def nodes_info(self, given):
+        self._server(given)
+        return {"nodes": _node_plan.summaries(self.nodes().values())}
+
+    def expelled_nodes(self, given):
+        deleted = self.node({**given, "state": "absent", "nodes": [{"name": name} for name in given["names"]]})
+        return {"changed": deleted["changed"], "plan": [], "waiting": [], "service_accounts": [], "secrets": []}
+
+    def api_servers_info(self, given):
+        causes = {name: self._problem_at(url) for name, url in given["servers"].items()}
+        problem = _api_servers.stop_problem(causes) if given.get("required") in (True, "True") else ""
+        return {"servers": causes, **({"failed": True, "msg": problem} if problem else {})}
+
+    def cluster_info(self, given):
+        causes = {name: self._problem_at(url) for name, url in given["servers"].items()}
+        servers = {
+            name: {"version": "" if cause else self.other(name).version(API_SERVER), "cause": cause} for name, cause in causes.items()
+        }
+        leader = min((name for name, cause in causes.items() if not cause), default="")
+        result = {
+            "servers": servers,
+            "leaders": dict.fromkeys(("kube-controller-manager", "kube-scheduler"), leader) if leader else {},
+            "addons": [{"kind": "Deployment", "name": "coredns", "reason": ""}] if leader else [],
+            "unread": [] if leader else ["nodes: no API server is ready"],
+            **{name: [] for name in ("deprecated", "webhooks", "blocked_pods")},
+        }
+        if "nodes" in given.get("gather", ["nodes"]):
+            result["nodes"] = _node_plan.summaries(self.nodes().values() if leader else ())
+        if given.get("etcd_endpoints"):
+            result["etcd"] = self.etcd_info({"endpoints": given["etcd_endpoints"], "required": False})
+        return result
+
+    def api_clients_info(self, given):
+        self._server(given)
+        return {"workloads": []}
+
+    def service_account_tokens_info(self, given):
+        self._server(given)
+        return {"seconds": 3607, "secrets": []}
+
+    def encrypted_objects(self, given):
+        server = self._server(given)
+        store = server._storage()
+        if not given.get(CHECK):
+            store.content["secrets"] = dict.fromkeys(store.content["secrets"], server._keys()[0])
+            store.save()
+        return {"changed": True, "objects": {"secrets": len(store.content["secrets"])}}
