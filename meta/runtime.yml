@@ -15,9 +15,11 @@ action_groups:
     - component_plan
     - components
     - components_info
+    - drill
     - encrypted_objects
     - etcd_access
     - etcd_bootstrap
+    - etcd_drill
     - etcd_encryption_info
     - etcd_healing
     - etcd_info
@@ -78,6 +80,7 @@ plugin_routing:
     # Every module runs on a host through the class HostAction.
     api_servers_info: {action_plugin: quorate.kubernetes.host_module}
     etcd_access: {action_plugin: quorate.kubernetes.host_module}
+    etcd_drill: {action_plugin: quorate.kubernetes.host_module}
     etcd_encryption_info: {action_plugin: quorate.kubernetes.host_module}
     etcd_info: {action_plugin: quorate.kubernetes.host_module}
     etcd_maintenance: {action_plugin: quorate.kubernetes.host_module}

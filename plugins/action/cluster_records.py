@@ -22,7 +22,11 @@ WAIT_SECONDS = 15
 class ActionModule(_decision.DecisionAction):
     """Hand the records to the keepers of the lock, and wait until they have sent them."""
 
-    ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {"backup": {"type": "str", "choices": ["none", "snapshot", "whole"], "default": "none"}}
+    ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
+        "backup": {"type": "str", "choices": ["none", "snapshot", "whole"], "default": "none"},
+        "drill": {"type": "str", "choices": ["none", "begun", "passed"], "default": "none"},
+        "drill_snapshot": {"type": "str", "default": ""},
+    }
 
     def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         lock = _folder.of_this_run()
@@ -38,6 +42,10 @@ class ActionModule(_decision.DecisionAction):
                 new = dataclasses.replace(new, rotation={"number": new.rotation["number"] + 1, "stages": memory.stages})
             if arguments["backup"] != "none":
                 new = dataclasses.replace(new, backup={"time": int(time.time()), "keys": arguments["backup"] == "whole"})
+            if arguments["drill"] == "begun":
+                new = _document.with_drill_begun(new, now=int(time.time()))
+            elif arguments["drill"] == "passed":
+                new = _document.with_drill_passed(new, snapshot=arguments["drill_snapshot"], now=int(time.time()))
             memory.found = new
         lock.offer(memory.signed(), replaces_foreign=memory.checked)
         held = lock.held()

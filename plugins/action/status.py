@@ -34,6 +34,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "certificate_days": {"type": "int", "default": 365},
     "coredns": {"type": "bool", "default": True},
     "directory": {"type": "path"},
+    "drill_days": {"type": "int", "default": 30},
     "join_groups": {"type": "bool", "default": True},
     "pki_directory": {"type": "path", "required": True},
     "renew_before_days": {"type": "int", "default": _pki_model.RENEW_BEFORE_DAYS},
@@ -92,7 +93,7 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
     store = _authority.AuthorityStore(arguments["pki_directory"])
     issuers = {name: store.issuer(name) for name in (_pki_model.ALL_AUTHORITIES if topology.get("pools") else _pki_model.AUTHORITIES)}
     observed = {name: _status_model.observation_of(one.get("status_host")) for name, one in variables.items()}
-    folder, backup = arguments["backup_directory"], _memory.read().found.backup
+    folder, memory = arguments["backup_directory"], _memory.read()
     folders = (folder, _snapshots.hidden(folder)) if folder else ()
     return _status_model.Facts(
         now=now,
@@ -113,12 +114,14 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
         rotations=tuple(_rotation.unfinished(store)),
         cut_off=tuple(_rotation_repair.find(store, topology, observed)),
         snapshot=_status_model.newest_snapshot([name for one in folders if os.path.isdir(one) for name in os.listdir(one)]),
-        backup=backup["time"],
-        backup_has_keys=backup["keys"],
+        backup=memory.found.backup["time"],
+        backup_has_keys=memory.found.backup["keys"],
+        drill=_status_model.Drill(*(memory.found.drill[name] for name in ("time", "snapshot", "begun"))),
         settings=_status_model.Settings(
             inventory=inventory_options(task_vars.get("ansible_inventory_sources") or []),
             coredns=arguments["coredns"],
             backup_days=arguments["backup_days"],
+            drill_days=arguments["drill_days"],
             # Playbooks renew a certificate during this time. If half of it is over, none has run.
             certificate_seconds=_pki_plan.renewal_window(arguments["certificate_days"], arguments["renew_before_days"]) / 2,
         ),

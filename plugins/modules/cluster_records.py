@@ -11,7 +11,7 @@ short_description: Store the records of a cluster on its masters and members of 
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - These are the replaced members, expelled hosts, found addresses and pinned digests, the stage of a rotation, and the time of the last backup.
+  - These are the replaced members, expelled hosts, found addresses and pinned digests, the stage of a rotation, and the times of the last backup and drill.
   - They go to the hosts on which the run holds the lock. M(quorate.kubernetes.cluster_lock) reads them at the start of a run.
   - It never reports a change, because the task that has changed a record does. In check mode it does nothing.
 extends_documentation_fragment:
@@ -25,6 +25,17 @@ options:
     type: str
     choices: [none, snapshot, whole]
     default: none
+  drill:
+    description:
+      - How far the drill of this run is. One that has V(begun) counts as failed until it has V(passed).
+    type: str
+    choices: [none, begun, passed]
+    default: none
+  drill_snapshot:
+    description:
+      - With O(drill=passed), the name of its snapshot.
+    type: str
+    default: ''
 """
 
 EXAMPLES = r"""

@@ -49,6 +49,11 @@ options:
     description:
       - Directory on the control node for C(status.json) and C(status.html). Without it no files are written.
     type: path
+  drill_days:
+    description:
+      - Days after which the last passed drill is too old. V(0) means never.
+    type: int
+    default: 30
   join_groups:
     description:
       - Whether the host joins the group of O(wait). The playbooks of the collection turn it off, because they take their hosts from the plan of the run.

@@ -23,6 +23,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _ob
 FAMILIES = ("iptables", "ip6tables")
 RECORDS = (
     "components",
+    "drill",
     "history",
     "records.json",
     "records.json.new",

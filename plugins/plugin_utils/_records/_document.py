@@ -27,11 +27,13 @@ class Document:
         records: the text of each record, by the name of its file.
         rotation: C(number), which grows with each change, and the C(stages) of unfinished rotations.
         backup: C(time) of the last good backup in seconds since the epoch, and whether it has the C(keys).
+        drill: C(time) of the last drill that has passed, its C(snapshot), and when the last drill has C(begun). If that is later, it has not passed.
     """
 
     records: Mapping[str, str] = dataclasses.field(default_factory=dict)
     rotation: Mapping[str, Any] = dataclasses.field(default_factory=lambda: {"number": 0, "stages": {}})
     backup: Mapping[str, Any] = dataclasses.field(default_factory=lambda: {"time": 0, "keys": False})
+    drill: Mapping[str, Any] = dataclasses.field(default_factory=lambda: {"time": 0, "snapshot": "", "begun": 0})
 
 
 def merged(*documents: Document) -> Document:
@@ -41,7 +43,20 @@ def merged(*documents: Document) -> Document:
         records=dict(texts),
         rotation=max((one.rotation for one in documents), key=lambda one: one["number"]),
         backup=max((one.backup for one in documents), key=lambda one: one["time"]),
+        drill={
+            **max((one.drill for one in documents), key=lambda one: one["time"]),
+            "begun": max(one.drill["begun"] for one in documents),
+        },
     )
+
+
+def with_drill_begun(document: Document, *, now: int) -> Document:
+    """A drill counts as failed until it has passed, also if it is killed. The times only grow, because the clock of another control node may be ahead."""
+    return dataclasses.replace(document, drill={**document.drill, "begun": max(now, document.drill["begun"], document.drill["time"] + 1)})
+
+
+def with_drill_passed(document: Document, *, snapshot: str, now: int) -> Document:
+    return dataclasses.replace(document, drill={**document.drill, "time": max(now, document.drill["begun"]), "snapshot": snapshot})
 
 
 def signed(document: Document, *, secret: str) -> str:
@@ -56,7 +71,8 @@ def verified(text: str, *, secrets: Iterable[str]) -> Document | None:
         content = json.loads(text)
         signature = content.pop("signature")
         if any(hmac.compare_digest(signature, _signature(content, secret)) for secret in secrets):
-            return Document(**{field.name: content[field.name] for field in dataclasses.fields(Document)})
+            # An earlier version has written fewer fields, and a later one more.
+            return Document(**{field.name: content[field.name] for field in dataclasses.fields(Document) if field.name in content})
     return None
 
 

@@ -195,6 +195,15 @@ class Api:
 
 
 @dataclasses.dataclass(frozen=True)
+class Drill:
+    """What the cluster has recorded of drills: the time and snapshot of the last one that has passed, and when the last one has begun. Times are 0 for none."""
+
+    time: float = 0.0
+    snapshot: str = ""
+    begun: float = 0.0
+
+
+@dataclasses.dataclass(frozen=True)
 class Settings:
     """Settings of the inventory for the decision.
 
@@ -202,12 +211,14 @@ class Settings:
         inventory: arguments of ansible-playbook that name the inventory, quoted for a shell.
         coredns: whether the collection installs CoreDNS.
         backup_days: days after which the last snapshot is too old.
+        drill_days: days after which the last passed drill is too old; 0 for never.
         certificate_seconds: time before the expiry of a certificate at which it should have been renewed.
     """
 
     inventory: str = "-i inventory"
     coredns: bool = True
     backup_days: int = 7
+    drill_days: int = 30
     certificate_seconds: float = 30 * 86400.0
 
 
@@ -227,6 +238,7 @@ class Facts:
         snapshot: time of the newest snapshot on the control node, in seconds since the epoch; 0 if there is none.
         backup: time of the last good run of the playbook backup, as the cluster has recorded it; 0 if there is none.
         backup_has_keys: whether that run has saved the CAs and keys.
+        drill: the drills of the latest backup.
         settings: settings of the inventory.
     """
 
@@ -241,6 +253,7 @@ class Facts:
     snapshot: float = 0.0
     backup: float = 0.0
     backup_has_keys: bool = False
+    drill: Drill = Drill()
     settings: Settings = dataclasses.field(default_factory=Settings)
 
 

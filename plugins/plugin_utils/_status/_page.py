@@ -70,7 +70,7 @@ def _header(report: Mapping[str, Any]) -> Iterator[Html]:
     yield tag("h1", tag("span", report["state"].upper(), class_=report["state"]), f" {report['cluster']}")
     versions = ", ".join(report["versions"])
     yield tag("p", f"Kubernetes {versions or 'of unknown version'}, {_report.size(report)}")
-    yield tag("p", f"As of {_moment(report['time'])}", class_="muted")
+    yield tag("p", f"As of {_report.moment(report['time'])}", class_="muted")
 
 
 def _main(report: Mapping[str, Any]) -> Iterator[Html]:
@@ -108,15 +108,12 @@ def _member(member: Mapping[str, Any]) -> tuple[str, ...]:
 
 
 def _dates(report: Mapping[str, Any]) -> Iterator[tuple[str, ...]]:
-    yield "Last snapshot of etcd", _moment(report["last_snapshot"])
+    yield "Last snapshot of etcd", _report.moment(report["last_snapshot"])
+    yield "Last passed drill", _report.last_drill(report)
     if first := report["next_certificate"]:
-        yield f"First certificate to expire: {first['component']} on {first['host']}", _moment(first["expires"])
+        yield f"First certificate to expire: {first['component']} on {first['host']}", _report.moment(first["expires"])
     for name, expires in report["authorities"].items():
-        yield f"CA {name} expires", _moment(expires)
-
-
-def _moment(time: str | None) -> str:
-    return f"{time[:10]} {time[11:16]} UTC" if time else "none"
+        yield f"CA {name} expires", _report.moment(expires)
 
 
 def _table(heading: Iterable[str], rows: Iterable[Iterable[str]]) -> Html:

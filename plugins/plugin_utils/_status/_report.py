@@ -52,6 +52,7 @@ def data(facts: Facts) -> dict[str, Any]:
         "next_certificate": {"expires": _time(soonest[0]), "host": soonest[1], "component": soonest[2]} if soonest else None,
         "authorities": {name: _time(not_after) for name, not_after in facts.authorities.items()},
         "last_snapshot": _time(_upkeep.newest_snapshot(facts)),
+        "last_passed_drill": {"time": _time(facts.drill.time), "snapshot": facts.drill.snapshot} if facts.drill.time else None,
     }
 
 
@@ -143,6 +144,16 @@ def duration(report: Mapping[str, Any], since: str | None) -> str:
     return f"for {seconds // 3600:.0f} h" if seconds < 2 * DAY else f"for {seconds // DAY:.0f} days"
 
 
+def moment(time: str | None) -> str:
+    return f"{time[:10]} {time[11:16]} UTC" if time else "none"
+
+
+def last_drill(report: Mapping[str, Any]) -> str:
+    """New hosts have no record of the drills before a restore. So this never says that there was none."""
+    drill = report["last_passed_drill"]
+    return f"{moment(drill['time'])}, with {drill['snapshot']}" if drill else "none is recorded; the playbook drill tests the latest backup"
+
+
 def healthy_categories(report: Mapping[str, Any]) -> str:
     return ", ".join(label(category) for category, state in report["categories"].items() if state == HEALTHY)
 
@@ -161,4 +172,4 @@ def lines(report: Mapping[str, Any]) -> list[tuple[str, str]]:
         shown.append((rest[0]["state"], f"{SYMBOLS[rest[0]['state']]} and {len(rest)} more, which status.html and status.json have"))
     if healthy := healthy_categories(report):
         shown.append((HEALTHY, f"{SYMBOLS[HEALTHY]} {healthy}"))
-    return shown
+    return [*shown, ("", f"  Last passed drill: {last_drill(report)}")]

@@ -40,7 +40,7 @@ NEARLY_ALL = 0.8
 
 def findings(facts: Facts) -> Iterator[Finding]:
     """All findings of these categories. None of them has its cause in another one."""
-    for check in (_certificates_of_hosts, _authorities, _keys, _backups, _versions, _hosts, _room, _inventory):
+    for check in (_certificates_of_hosts, _authorities, _keys, _backups, _drill, _versions, _hosts, _room, _inventory):
         yield from check(facts)
 
 
@@ -109,6 +109,15 @@ def _backups(facts: Facts) -> Iterator[Finding]:
     if facts.backup and not facts.backup_has_keys:
         what = "the last backup has no CAs and keys, so nobody could read its Secrets"
         yield Finding(WARNING, BACKUPS, what, f"Set pki_archive_passphrase, then: {playbook(facts, 'backup')}")
+
+
+def _drill(facts: Facts) -> Iterator[Finding]:
+    """A cluster without any drill has no finding. The report says that none is recorded."""
+    drill, age = facts.drill, facts.now - facts.drill.time
+    if drill.begun > drill.time:
+        yield Finding(WARNING, BACKUPS, "the last drill has failed, or has not ended", playbook(facts, "drill"), since=drill.begun)
+    elif drill.time and 0 < facts.settings.drill_days * DAY < age:
+        yield Finding(WARNING, BACKUPS, f"no drill has passed for {count(int(age // DAY), 'day')}", playbook(facts, "drill"))
 
 
 def _remote_trouble(facts: Facts) -> str:

@@ -25,6 +25,8 @@ HELP = {
     "quorate_backup_time_seconds": "When the playbook backup last succeeded, in seconds since the epoch.",
     "quorate_certificate_not_after_seconds": "When a certificate expires, in seconds since the epoch. Of a CA bundle, the first certificate counts.",
     "quorate_component_active": "Whether the systemd unit of a component is active. One that a timer starts counts as active unless it has failed.",
+    "quorate_drill_begin_time_seconds": "When the last drill of the latest backup began, in seconds since the epoch. 0 if none is recorded.",
+    "quorate_drill_pass_time_seconds": "When a drill of the latest backup last passed, in seconds since the epoch. 0 if none is recorded.",
     "quorate_etcd_snapshot_time_seconds": "When the newest snapshot of etcd on this host was saved, in seconds since the epoch.",
 }
 
@@ -63,11 +65,10 @@ def snapshots(folder: str) -> Iterator[float]:
         yield from (os.path.getmtime(os.path.join(folder, name)) for name in os.listdir(folder) if SNAPSHOT.fullmatch(name))
 
 
-def backups(state: str) -> Iterator[Mapping[str, float]]:
-    """The last good backup, if this host has a record of one."""
+def documents(state: str) -> Iterator[Mapping[str, Mapping[str, float]]]:
+    """The records of the cluster, if this host has them."""
     with contextlib.suppress(FileNotFoundError, ValueError), open(os.path.join(state, "records.json"), encoding="utf-8") as file:
-        if (backup := json.load(file)["backup"])["time"]:
-            yield backup
+        yield json.load(file)
 
 
 def render(metrics: Mapping[str, Iterable[tuple[str, float]]]) -> str:
@@ -81,12 +82,16 @@ def render(metrics: Mapping[str, Iterable[tuple[str, float]]]) -> str:
 
 def main() -> None:
     state, folder = sys.argv[1:]
+    records = list(documents(state))
+    backups, drills = [one["backup"] for one in records if one["backup"]["time"]], [one.get("drill", {}) for one in records]
     text = render(
         {
-            "quorate_backup_has_keys": [("", backup["keys"]) for backup in backups(state)],
-            "quorate_backup_time_seconds": [("", backup["time"]) for backup in backups(state)],
+            "quorate_backup_has_keys": [("", backup["keys"]) for backup in backups],
+            "quorate_backup_time_seconds": [("", backup["time"]) for backup in backups],
             "quorate_certificate_not_after_seconds": [(f'path="{path}"', end) for path, end in certificates(state)],
             "quorate_component_active": [(f'name="{name}"', active) for name, active in components(state)],
+            "quorate_drill_begin_time_seconds": [("", drill.get("begun", 0)) for drill in drills],
+            "quorate_drill_pass_time_seconds": [("", drill.get("time", 0)) for drill in drills],
             "quorate_etcd_snapshot_time_seconds": [("", newest) for newest in sorted(snapshots(folder))[-1:]],
         }
     )

@@ -132,6 +132,24 @@ groups:
         annotations:
           summary: "The last backup has no CAs and keys."
           runbook_url: docs/alerts.md#backupwithoutkeys
+      - alert: DrillFailed
+        expr: >-
+          max(quorate_drill_pass_time_seconds) < max(quorate_drill_begin_time_seconds)
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "The last drill has failed. Last passed drill: {{ if $value }}{{ $value | humanizeTimestamp }}{{ else }}none is recorded{{ end }}."
+          runbook_url: docs/alerts.md#drillfailed
+      - alert: DrillOld
+        expr: >-
+          (max(quorate_drill_pass_time_seconds) > 0) < time() - 30 * 86400
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "No drill has passed for 30 days. Last passed drill: {{ $value | humanizeTimestamp }}."
+          runbook_url: docs/alerts.md#drillold
   - name: Control plane
     rules:
       - alert: ApiErrors

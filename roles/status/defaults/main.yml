@@ -9,6 +9,9 @@ status_wait: 0
 # Days after which the last snapshot of etcd is too old.
 status_backup_days: 7
 
+# Days after which the last passed drill is too old. 0 means never. A cluster without any drill gets no warning.
+status_drill_days: 30
+
 # Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
 status_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 status_pki_passphrase: "{{ pki_passphrase | default('') }}"

@@ -26,6 +26,11 @@ argument_specs:
           - Days after which the last snapshot of etcd is too old.
         type: int
         default: 7
+      status_drill_days:
+        description:
+          - Days after which the last passed drill is too old. V(0) means never. A cluster without any drill gets no warning.
+        type: int
+        default: 30
       status_pki_directory:
         description:
           - Folder of the CAs on the control node. By default that of the role pki.

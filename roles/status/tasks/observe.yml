@@ -51,6 +51,7 @@
     certificate_days: "{{ pki_certificate_days | default(omit) }}"
     coredns: "{{ addons_coredns | default(omit) }}"
     directory: "{{ status_directory }}"
+    drill_days: "{{ status_drill_days }}"
     join_groups: false
     pki_directory: "{{ status_pki_directory }}"
     renew_before_days: "{{ pki_renew_before_days | default(omit) }}"

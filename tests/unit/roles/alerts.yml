@@ -1,5 +1,5 @@
 ---
-# Unit tests of roles/monitoring/files/rules.yml, for 'promtool test rules'. Only labels are compared: alert_rule_test would need all texts.
+# Unit tests of roles/monitoring/files/rules.yml, for 'promtool test rules'. Most compare only labels: alert_rule_test needs all texts.
 rule_files: [rules.yml]
 evaluation_interval: 5m
 tests:
@@ -73,3 +73,28 @@ tests:
       - expr: count by (alertname) (ALERTS{alertname="BackupOld", alertstate="firing"})
         eval_time: 169h
         exp_samples: [{labels: '{alertname="BackupOld"}', value: 1}]
+
+  - name: the first drill fails, one passes, the next fails, and a host misses the last two
+    interval: 5m
+    input_series:
+      - {series: 'quorate_drill_begin_time_seconds{instance="m1"}', values: 0x23 7200x23 14400x23 21600x23}
+      - {series: 'quorate_drill_pass_time_seconds{instance="m1"}', values: 0x47 14460x47}
+      - {series: 'quorate_drill_begin_time_seconds{instance="m2"}', values: 0x23 7200x71}
+      - {series: 'quorate_drill_pass_time_seconds{instance="m2"}', values: 0x95}
+    alert_rule_test:
+      - {alertname: DrillFailed, eval_time: 110m, exp_alerts: []}
+      - alertname: DrillFailed
+        eval_time: 230m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations: {summary: "The last drill has failed. Last passed drill: none is recorded.", runbook_url: "docs/alerts.md#drillfailed"}
+      - {alertname: DrillFailed, eval_time: 350m, exp_alerts: []}
+      # It may still run.
+      - {alertname: DrillFailed, eval_time: 390m, exp_alerts: []}
+      - alertname: DrillFailed
+        eval_time: 470m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: "The last drill has failed. Last passed drill: 1970-01-01 04:01:00 +0000 UTC."
+              runbook_url: docs/alerts.md#drillfailed

@@ -9,6 +9,8 @@ import sys
 import time
 from pathlib import Path
 
+import pytest
+
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document
 from tests.self_signed import write_certificate
 
@@ -31,7 +33,8 @@ def test_metrics_of_certificates_components_and_snapshots(tmp_path: Path) -> Non
     }
     for name in states:
         (tmp_path / f"components/{name}.json").write_text("{}", encoding="utf-8")
-    (tmp_path / "records.json").write_text(_document.signed(_document.Document(backup={"time": 1500, "keys": True}), secret="any"))
+    document = _document.Document(backup={"time": 1500, "keys": True}, drill={"time": 1600, "snapshot": "a.db", "begun": 1700})
+    (tmp_path / "records.json").write_text(_document.signed(document, secret="any"))
     snapshots = tmp_path / "snapshots"
     snapshots.mkdir()
     for name, saved in (("20261101T000000Z.db", 1000), ("20261102T000000Z.db", 2000), (".timer.new", 3000)):
@@ -61,13 +64,28 @@ def test_metrics_of_certificates_components_and_snapshots(tmp_path: Path) -> Non
         'quorate_component_active{name="flanneld"}': "0",
         'quorate_component_active{name="kubelet"}': "0",
         'quorate_component_active{name="other-timer"}': "0",
+        "quorate_drill_begin_time_seconds": "1700",
+        "quorate_drill_pass_time_seconds": "1600",
         "quorate_etcd_snapshot_time_seconds": "2000",
     }
     assert file.stat().st_mode & 0o777 == 0o644
 
 
-def test_new_host_has_no_metrics_yet(tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    ("records", "expected"),
+    [
+        pytest.param("", [], id="no records"),
+        pytest.param(
+            '{"backup": {"keys": false, "time": 0}}',
+            ["quorate_drill_begin_time_seconds 0", "quorate_drill_pass_time_seconds 0"],
+            id="records of a version without drills",
+        ),
+    ],
+)
+def test_metrics_of_a_new_host(tmp_path: Path, records: str, expected: list[str]) -> None:
     (tmp_path / "components").mkdir()
+    if records:
+        (tmp_path / "records.json").write_text(records, encoding="utf-8")
     subprocess.run([sys.executable, SCRIPT, tmp_path, tmp_path / "snapshots"], check=True, timeout=60, env={"PATH": "/nowhere"})
     text = (tmp_path / "metrics/quorate.prom").read_text(encoding="utf-8")
-    assert [line for line in text.splitlines() if not line.startswith("#")] == []
+    assert [line for line in text.splitlines() if not line.startswith("#")] == expected

@@ -1,9 +1,19 @@
 from __future__ import annotations
 
+import hmac
+import json
+
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records._document import Document, merged, signed, verified
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records._document import (
+    Document,
+    merged,
+    signed,
+    verified,
+    with_drill_begun,
+    with_drill_passed,
+)
 
 OLD = _revision.advanced("1  a\n")
 NEW = _revision.advanced(OLD + "2  b\n")
@@ -34,3 +44,25 @@ def test_newest_of_each_part_counts():
     one = Document({"a": NEW, "b": OLD}, backup={"time": 5, "keys": True})
     other = Document({"a": OLD}, rotation={"number": 1, "stages": {"etcd": {}}})
     assert merged(one, other) == merged(other, one) == Document(one.records, other.rotation, one.backup)
+
+
+PASSED = with_drill_passed(with_drill_begun(Document(), now=100), snapshot="a.db", now=130)
+
+
+def test_released_versions_verify_a_document_with_a_drill():
+    """They sign all other fields, and need those of their own format."""
+    content = json.loads(signed(PASSED, secret="former"))
+    assert set(json.loads(FORMAT)) < set(content)
+    assert content.pop("signature") == hmac.new(b"former", json.dumps(content, sort_keys=True).encode(), "sha256").hexdigest()
+    assert verified(signed(PASSED, secret="former"), secrets=["former"]) == PASSED
+
+
+@pytest.mark.parametrize("now", [pytest.param(200, id="later"), pytest.param(130, id="same second"), pytest.param(50, id="clock behind")])
+def test_last_drill_counts_also_beside_the_copy_of_a_host_that_missed_it(now):
+    failed = with_drill_begun(PASSED, now=now)
+    assert merged(PASSED, failed, Document()) == merged(Document(), failed, PASSED) == failed
+    assert (failed.drill["time"], failed.drill["snapshot"]) == (130, "a.db")
+    assert failed.drill["begun"] > failed.drill["time"]
+    passed = with_drill_passed(with_drill_begun(failed, now=now), snapshot="b.db", now=now)
+    assert merged(PASSED, failed, passed) == merged(passed, failed, PASSED) == passed
+    assert passed.drill["begun"] <= passed.drill["time"]

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _report
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Certificate
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Certificate, Drill, Settings
 
 from .examples import DAY, NOW, UNREACHABLE, facts
 
@@ -25,11 +25,30 @@ def text(**changes: Any) -> list[str]:
     return [line for _state, line in _report.lines(_report.data(facts(**changes)))]
 
 
-def test_healthy_cluster_needs_two_lines() -> None:
-    assert text() == [
+def test_healthy_cluster_needs_three_lines() -> None:
+    assert text(drill=Drill(NOW - DAY, "20270114T000000Z.db", NOW - DAY)) == [
         "HEALTHY  production  1.37.1  3 masters, 3 workers",
         "√ API, etcd, nodes, network, DNS, load balancers, certificates, keys, backups, versions, hosts, inventory",
+        "  Last passed drill: 2027-01-14 08:00 UTC, with 20270114T000000Z.db",
     ]
+
+
+@pytest.mark.parametrize(
+    ("drill", "days", "expected"),
+    [
+        pytest.param(Drill(), 30, [], id="none"),
+        pytest.param(Drill(NOW - 29 * DAY, "a.db", NOW - 29 * DAY), 30, [], id="passed"),
+        pytest.param(Drill(NOW - 31 * DAY, "a.db", NOW - 31 * DAY), 30, ["no drill has passed for 31 days"], id="old"),
+        pytest.param(Drill(NOW - 31 * DAY, "a.db", NOW - 31 * DAY), 0, [], id="old, without a limit"),
+        pytest.param(Drill(NOW - DAY, "a.db", NOW - 60), 0, ["the last drill has failed, or has not ended"], id="failed after a pass"),
+        pytest.param(Drill(begun=NOW - 60), 30, ["the last drill has failed, or has not ended"], id="the first has failed"),
+    ],
+)
+def test_drill_warns_only_if_it_has_failed_or_is_old(drill: Drill, days: int, expected: list[str]) -> None:
+    report = _report.data(facts(drill=drill, settings=Settings(drill_days=days)))
+    assert [one["what"] for one in report["findings"]] == expected
+    assert report["state"] == report["categories"]["backups"] == ("warning" if expected else "healthy")
+    assert (report["last_passed_drill"] or {}).get("snapshot", "") == drill.snapshot
 
 
 def test_problems_come_with_commands() -> None:
@@ -39,6 +58,7 @@ def test_problems_come_with_commands() -> None:
         "‼ certificates  w4: the certificate of kubelet expires in 21 days",
         "                try: ansible-playbook -i inventory quorate.kubernetes.renew_certificates",
         "√ network, DNS, load balancers, keys, backups, versions, hosts, inventory",
+        "  Last passed drill: none is recorded; the playbook drill tests the latest backup",
     ]
 
 

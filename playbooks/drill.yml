@@ -1,0 +1,34 @@
+---
+# Proves that the latest backup restores: ansible-playbook -i INVENTORY quorate.kubernetes.drill
+# It restores the snapshot into a throwaway etcd, decrypts a Secret with the keys of the backup, and cleans up. The cluster is not changed.
+- name: Check the inventory and observe the hosts
+  import_playbook: stages/observe.yml
+  vars: {__cluster_needs: etcd}
+
+- name: Drill a backup
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Restore the snapshot on one member, and decrypt a Secret
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.drill
+        tasks_from: run
+      # One drill for the cluster.
+      run_once: true
+
+- name: Release the lock of the cluster
+  import_playbook: stages/unlock.yml
+
+- name: Report the drill
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
+    - name: Say what was proved
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.drill
+        tasks_from: report
+      # One report for the cluster.
+      run_once: true

@@ -1,0 +1,29 @@
+---
+# Installs a systemd timer on the control node, which runs the playbook drill every week. Needs root on the control node:
+# ansible-playbook -i INVENTORY quorate.kubernetes.schedule_drill --become
+# -e drill_timer=false removes the timer.
+- name: Check the inventory
+  hosts: localhost:all
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Check the inventory
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: check
+      vars:
+        __cluster_needs: localhost
+
+- name: Run drills from the control node
+  hosts: localhost
+  connection: local
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  vars:
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
+  tasks:
+    - name: Install the timer
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.drill
+        tasks_from: timer

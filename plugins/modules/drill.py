@@ -1,0 +1,104 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: drill
+short_description: Prove that a backup restores
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - Verifies a snapshot and the newest archive of the CAs and keys on the control node. Each key that the snapshot needs has to decrypt a value.
+  - Then sends the snapshot to the host, where M(quorate.kubernetes.etcd_drill) restores it into a throwaway etcd. This has to have the same values.
+  - No key goes to the host, and no value comes from it.
+extends_documentation_fragment:
+  - quorate.kubernetes._attributes
+  - quorate.kubernetes._attributes.action
+  - quorate.kubernetes._internal
+attributes:
+  check_mode:
+    support: partial
+    details:
+      - Checks the snapshot, the keys and the free space of the host. Nothing is sent or restored.
+  idempotent:
+    support: full
+    details:
+      - A drill leaves the host as it was. It reports a change only if it removes what an earlier drill has left.
+options:
+  archive_directory:
+    description:
+      - Directory on the control node with the archives of the CAs and keys. Not used if the cluster has a remote.
+    type: path
+    required: true
+  archive_passphrase:
+    description:
+      - Passphrase of the archives.
+    type: str
+    default: ''
+  etcd:
+    description:
+      - Further options of M(quorate.kubernetes.etcd_drill), such as C(timeout).
+    type: dict
+    default: {}
+  pki_directory:
+    description:
+      - Directory of the CAs on the control node. The archive has to have the same CAs. No key is taken from here.
+    type: path
+    required: true
+  pki_passphrase:
+    description:
+      - Passphrase of the keys in an archive.
+    type: str
+    default: ''
+  remote_settings:
+    description:
+      - Options of the backend of rclone, if the cluster has a remote.
+    type: dict
+    default: {}
+  snapshot:
+    description:
+      - Path of a file on the control node. A relative one starts at the directory of the cluster.
+      - V(latest) is the newest snapshot of the remote. Without a remote it is the newest one in O(snapshot_directory).
+    type: str
+    default: latest
+  snapshot_directory:
+    description:
+      - Directory on the control node with the snapshots. Not used if the cluster has a remote.
+    type: path
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Drill the latest backup of the control node
+  quorate.kubernetes.drill:
+    archive_directory: "{{ inventory_dir }}/snapshots"
+    archive_passphrase: "{{ pki_archive_passphrase }}"
+    pki_directory: "{{ inventory_dir }}/pki"
+    snapshot_directory: "{{ inventory_dir }}/snapshots"
+  run_once: true
+"""
+
+RETURN = r"""
+objects:
+  description: Number of the objects of Kubernetes in the snapshot.
+  returned: success
+  type: int
+  sample: 1234
+snapshot:
+  description: Name of the snapshot.
+  returned: when it was found
+  type: str
+  sample: 20261121T120000Z.db
+source:
+  description: The remote or the directory that has the snapshot.
+  returned: when it was found
+  type: str
+statement:
+  description: What the drill has proved, a sentence each.
+  returned: success
+  type: list
+  elements: str
+"""

@@ -1,0 +1,324 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: etcd_drill
+short_description: Restore a snapshot into a throwaway etcd, and read from it
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - The part of M(quorate.kubernetes.drill) that runs on a host of etcd.
+  - The throwaway etcd has a private directory and a token of its own. It listens only on Unix sockets in this directory.
+  - It runs on one core, with a low priority for CPU and I/O. If memory runs out, the kernel ends it first. It also ends with the module.
+  - No value leaves the host, only digests.
+extends_documentation_fragment:
+  - quorate.kubernetes._attributes
+  - quorate.kubernetes._etcd
+  - quorate.kubernetes._internal
+attributes:
+  idempotent:
+    support: full
+    details:
+      - A drill leaves the host as it was. It reports a change only if it removes what an earlier drill has left.
+options:
+  abandoned_after:
+    description:
+      - With O(state=prepared), a process stays on the host until O(directory) is gone.
+      - It deletes the directory if no drill runs, and the snapshot has not grown for this many seconds.
+    type: float
+    default: 300
+  directory:
+    description:
+      - Directory of the drill. It is deleted with all that it contains.
+    type: path
+    default: /var/lib/quorate/drill
+  etcdutl:
+    description:
+      - Path of the program C(etcdutl) on the host. If it is a link, C(etcd) has to be beside its target, and otherwise beside itself.
+    type: path
+    default: etcdutl
+  names:
+    description:
+      - With O(state=drilled), the keys of etcd whose values are read.
+    type: list
+    elements: str
+    default: []
+  sha256:
+    description:
+      - With O(state=drilled), the SHA-256 that the snapshot must have.
+    type: str
+  size:
+    description:
+      - With O(state=prepared), the size of the snapshot in bytes.
+    type: int
+  state:
+    description:
+      - With V(prepared), the host has room for a drill, and O(directory) has only an empty file C(snapshot.db). Write the snapshot into this file.
+      - With V(drilled), this snapshot is restored and read. Then O(directory) is deleted, also after a failure.
+      - With V(absent), O(directory) is only deleted.
+    type: str
+    choices: [prepared, drilled, absent]
+    required: true
+  timeout:
+    description:
+      - Seconds for each step, such as restoring the snapshot, or starting etcd.
+    type: float
+    default: 600
+"""
+
+EXAMPLES = r"""
+- name: Check that the host has room for a drill, and make its directory
+  quorate.kubernetes.etcd_drill:
+    size: 20971552
+    state: prepared
+"""
+
+RETURN = r"""
+digests:
+  description: The SHA-256 of the value of each of O(names) that the throwaway etcd has.
+  returned: with O(state=drilled), outside check mode
+  type: dict
+  sample: {/registry/secrets/shop/database: 9f86d0...}
+objects:
+  description: Number of the objects of Kubernetes in the throwaway etcd.
+  returned: with O(state=drilled), outside check mode
+  type: int
+  sample: 1234
+"""
+
+import base64
+import contextlib
+import ctypes
+import hashlib
+import json
+import os
+import secrets
+import shutil
+import signal
+import subprocess
+import time
+from collections.abc import Iterator
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _drill_plan, _model, _snapshot_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import SnapshotError
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
+
+ARGUMENT_SPEC: dict[str, Any] = {
+    **_client.ETCD_ARGUMENTS,
+    "abandoned_after": {"type": "float", "default": 300},
+    "directory": {"type": "path", "default": _drill_plan.DIRECTORY},
+    "etcdutl": {"type": "path", "default": "etcdutl"},
+    "names": {"type": "list", "elements": "str", "default": []},
+    "sha256": {"type": "str"},
+    "size": {"type": "int"},
+    "state": {"type": "str", "choices": ["prepared", "drilled", "absent"], "required": True},
+    "timeout": {"type": "float", "default": 600},
+}
+
+OBJECTS = "/registry/"
+NICENESS = 10
+PR_SET_PDEATHSIG = 1
+
+
+class Directory:
+    """The directory of the drill. A process that works in it holds its lock."""
+
+    def __init__(self, path: str) -> None:
+        self.path, self.snapshot = path, os.path.join(path, _drill_plan.SNAPSHOT)
+
+    def used_bytes(self) -> int:
+        return sum(os.lstat(os.path.join(folder, name)).st_size for folder, _folders, names in os.walk(self.path) for name in names)
+
+    def create(self) -> None:
+        _files.make_directory(self.path, mode="0700")
+        _files.write_file(self.snapshot, b"", mode="0600")
+
+    def remove(self, *, timeout: float) -> None:
+        """Delete the directory. The drill of a killed run may still work in it, and then deletes it itself."""
+        with contextlib.suppress(FileNotFoundError), self.used_up(timeout=timeout):
+            pass
+
+    @contextlib.contextmanager
+    def used_up(self, *, timeout: float) -> Iterator[None]:
+        """Hold the lock, and delete the directory at the end."""
+        handle = os.open(self.path, os.O_RDONLY | os.O_DIRECTORY)
+        try:
+            if not _host.wait_until(lambda: _files.try_lock(handle), timeout=timeout):
+                raise _host.HostError(f"Another drill still works in {self.path}. Run again when it has ended.")
+            try:
+                yield
+            finally:
+                if os.fstat(handle).st_nlink:
+                    shutil.rmtree(self.path)
+        finally:
+            os.close(handle)
+
+    def remove_when_abandoned(self, *, after: float) -> None:
+        """Leave a process behind, because no module follows if the run is killed or the connection is lost."""
+        if os.fork():
+            return
+        try:
+            os.setsid()
+            os.chdir("/")
+            # Ansible waits until nothing holds the output of the module open.
+            for descriptor in map(int, os.listdir("/proc/self/fd")):
+                with contextlib.suppress(OSError):
+                    os.close(descriptor)
+            size, since = -1, 0.0
+            while True:
+                # Ends the process once the directory is gone.
+                if (found := os.path.getsize(self.snapshot)) != size:
+                    size, since = found, time.monotonic()
+                elif time.monotonic() - since > after:
+                    with contextlib.suppress(_host.HostError):
+                        self.remove(timeout=0)
+                time.sleep(_host.POLL_SECONDS)
+        finally:
+            # Never return into the module.
+            os._exit(0)
+
+
+class ThrowawayEtcd:
+    """An etcd in the working directory of this process."""
+
+    def __init__(self, params: dict[str, Any]) -> None:
+        self._params = params
+        self._timeout: float = params["timeout"]
+
+    def program(self) -> str:
+        """The etcd of the same version as etcdutl."""
+        etcdutl = shutil.which(self._params["etcdutl"], path=f"{os.environ.get('PATH', '')}:{_host.SEARCH_PATH}")
+        etcd = os.path.join(os.path.dirname(os.path.realpath(etcdutl)), "etcd") if etcdutl else ""
+        if not os.path.exists(etcd):
+            raise _host.HostError("This host lacks the programs of etcd. Run site, or choose another member with --limit.")
+        return etcd
+
+    def restore(self) -> int:
+        """Restore the snapshot as the playbook restore does. Return the revision that it then has."""
+        if _files.sha256_of(_drill_plan.SNAPSHOT) != self._params["sha256"]:
+            raise SnapshotError("The snapshot was damaged on its way to this host. Run again.")
+        saved = self._info(_drill_plan.SNAPSHOT)
+        if problem := _snapshot_plan.version_problem("The snapshot", written=saved.version, program=self._etcdutl("version")):
+            raise SnapshotError(problem)
+        self._etcdutl(*_drill_plan.restore_arguments(token=f"drill-{secrets.token_hex(8)}"))
+        restored = self._info(f"{_drill_plan.DATA}/member/snap/db")
+        _snapshot_plan.check_restored(restored, saved)
+        return restored.revision
+
+    def _info(self, path: str) -> _snapshot_plan.Info:
+        return _snapshot_plan.parse_info(self._etcdutl("snapshot", "status", path, "--write-out=json"))
+
+    def _etcdutl(self, *arguments: str) -> str:
+        done = _host.run([self._params["etcdutl"], *arguments], timeout=self._timeout, check=False)
+        if done.code != 0:
+            raise SnapshotError(f"'etcdutl {' '.join(arguments[:2])}' failed: {_model.cause_of(done.err)}.")
+        return done.out
+
+    def read(self, revision: int) -> dict[str, Any]:
+        """Start etcd, count its objects, and read the values. Later revisions lack the keys whose leases expire."""
+        arguments = _drill_plan.server_arguments(**{name: self._params[name] for name in ("ca", "certificate", "key")})
+        with open(_drill_plan.LOG, "wb") as log:
+            # The module has no threads, which would make preexec_fn unsafe.
+            server = subprocess.Popen(
+                [self.program(), *arguments],
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+                preexec_fn=_end_with_parent,
+            )
+        try:
+            objects = self._get(server, OBJECTS, f"--rev={revision}", "--prefix", "--keys-only", "--limit=1").get("count", 0)
+            found = {name: self._get(server, name, f"--rev={revision}").get("kvs") for name in self._params["names"]}
+        finally:
+            server.kill()
+            server.wait()
+        values = {name: base64.b64decode(pairs[0].get("value", "")) for name, pairs in found.items() if pairs}
+        return {"objects": objects, "digests": {name: hashlib.sha256(value).hexdigest() for name, value in values.items()}}
+
+    def _get(self, server: subprocess.Popen[bytes], name: str, *options: str) -> dict[str, Any]:
+        """The answer to a request, as soon as etcd has started."""
+        client, end = _client.EtcdClient(_client.Connection.of(self._params)), time.monotonic() + self._timeout
+        # The certificate cannot name a socket. Only root can create one in this directory.
+        arguments = ["get", name, *options, "--insecure-skip-tls-verify"]
+        while True:
+            try:
+                return dict(json.loads(client.control(arguments, endpoints=[_drill_plan.CLIENT_URL])))
+            except _model.EtcdError as error:
+                if server.poll() is not None:
+                    log = (_files.read_file(_drill_plan.LOG) or b"").decode("utf-8", "replace")
+                    raise _model.EtcdError(f"etcd has ended with exit code {server.returncode}: {_model.cause_of(log)}.") from None
+                if not _model.is_transient(str(error)):
+                    raise
+                if time.monotonic() > end:
+                    raise _model.EtcdError(f"{error} It was tried for {self._timeout:g} s (drill_timeout).") from None
+            time.sleep(_client.POLL_SECONDS)
+
+
+def _end_with_parent() -> None:
+    ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, int(signal.SIGKILL))
+
+
+def _interrupt(number: int, _frame: object) -> None:
+    raise _host.HostError(f"It was interrupted by {signal.Signals(number).name}.")
+
+
+def _stand_back() -> None:
+    """Keep this process and its children from disturbing the member of the host."""
+    environment = _drill_plan.environment(os.environ)
+    os.environ.clear()
+    os.environ.update(environment)
+    os.nice(NICENESS)
+    _host.run(["ionice", "-c", "3", "-p", str(os.getpid())])
+    with open("/proc/self/oom_score_adj", "w", encoding="ascii") as file:
+        file.write("1000")
+
+
+def drill(directory: Directory, params: dict[str, Any]) -> dict[str, Any]:
+    if not os.path.exists(directory.snapshot):
+        raise SnapshotError(f"{directory.snapshot} is gone, because nothing was sent for too long. Run again.")
+    for number in (signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
+        signal.signal(number, _interrupt)
+    with directory.used_up(timeout=params["timeout"]):
+        _stand_back()
+        os.chdir(directory.path)
+        try:
+            etcd = ThrowawayEtcd(params)
+            return etcd.read(etcd.restore())
+        finally:
+            os.chdir("/")
+
+
+def run(params: dict[str, Any], *, apply: bool) -> dict[str, Any]:
+    directory = Directory(params["directory"])
+    if params["state"] == "drilled":
+        return {"changed": False, **(drill(directory, params) if apply else {})}
+    plan = [f"remove what an earlier drill has left in {directory.path}"] if os.path.exists(directory.path) else []
+    if apply:
+        directory.remove(timeout=params["timeout"])
+    if params["state"] == "prepared":
+        ThrowawayEtcd(params).program()
+        free = _files.free_bytes(directory.path) + directory.used_bytes()
+        if problem := _drill_plan.room_problem(os.path.dirname(directory.path), size=params["size"], free=free):
+            raise SnapshotError(problem)
+        if apply:
+            directory.create()
+            directory.remove_when_abandoned(after=params["abandoned_after"])
+    return {"changed": bool(plan), "diff": _diff.of_plan(plan)}
+
+
+def main() -> None:
+    needs = [("state", "prepared", ["size"]), ("state", "drilled", ["sha256"])]
+    module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True, required_if=needs)
+    with module.failing_on(_model.EtcdError, SnapshotError, _host.HostError, OSError):
+        result = run(module.params, apply=not module.check_mode)
+    module.exit_json(**result)
+
+
+if __name__ == "__main__":
+    main()

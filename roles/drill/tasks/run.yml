@@ -1,0 +1,35 @@
+---
+# Before anything can fail. So a drill that is killed does not leave the pass of an earlier one as the last word.
+- name: Tell status and the alerts that a drill has begun
+  quorate.kubernetes.cluster_records:
+    drill: begun
+  # Another snapshot says nothing about the latest one.
+  when: drill_snapshot == 'latest'
+
+- name: Find the healthy members and their leader
+  quorate.kubernetes.etcd_info:
+    endpoints: "{{ cluster_topology.etcd_urls.values() | list }}"
+    # A drill needs no quorum.
+    required: false
+  register: __drill_etcd
+
+- name: Restore the snapshot into a throwaway etcd, and decrypt a Secret
+  quorate.kubernetes.drill:
+    archive_directory: "{{ pki_archive_directory | default(cluster_topology.directory ~ '/snapshots') }}"
+    archive_passphrase: "{{ pki_archive_passphrase | default(pki_passphrase) | default('') }}"
+    etcd: {timeout: "{{ drill_timeout }}"}
+    pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
+    pki_passphrase: "{{ pki_passphrase | default('') }}"
+    remote_settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"
+    snapshot: "{{ drill_snapshot }}"
+    snapshot_directory: "{{ etcd_snapshot_destination | default(cluster_topology.directory ~ '/snapshots') }}"
+  # A slow disk of the leader would slow down every write.
+  delegate_to: "{{ __drill_host }}"
+  register: __drill_result
+
+- name: Tell status and the alerts that the drill has passed
+  quorate.kubernetes.cluster_records:
+    drill: passed
+    drill_snapshot: "{{ __drill_result.snapshot }}"
+  # As above.
+  when: drill_snapshot == 'latest'
