@@ -5,16 +5,13 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Mapping
-from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _remote_state
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state, _state_plan
 
@@ -27,20 +24,18 @@ class ActionModule(_decision.DecisionAction):
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "passphrase": {"type": "str", "required": True, "no_log": True},
         "pki_directory": {"type": "path", "required": True},
+        "pki_passphrase": {"type": "str", "default": "", "no_log": True},
         "required": {"type": "str", "choices": ["all", "none", "pki"], "default": "all"},
         "settings": {"type": "dict", "default": {}, "no_log": True},
     }
 
     def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         topology = task_vars["cluster_topology"]
-        known = plain(topology["remote"])
-        remote = _client.Remote(known["path"], arguments["settings"])
         if not arguments["passphrase"]:
             raise _decision.Refused(_state.NO_PASSPHRASE)
-        pki = Path(os.path.abspath(arguments["pki_directory"]))
-        state = _state.State(Path(topology["directory"]), pki, remote, arguments["passphrase"], known["owner"])
+        state = _remote_state.state_of(topology, arguments)
         try:
-            return self._send(state, required=arguments["required"], problem=known["problem"])
+            return self._send(state, required=arguments["required"], problem=topology["remote"]["problem"])
         except (_client.RemoteError, _local.LocalError, OSError) as error:
             raise _decision.Refused(str(error)) from error
 

@@ -12,7 +12,7 @@ version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
   - Sends them as a new encrypted archive, if this control node has changed them. M(quorate.kubernetes.topology) fetches them.
-  - Changed CAs and keys are sent only after M(quorate.kubernetes.authorities) has compared them with a master.
+  - Changed CAs and keys are sent only after masters have confirmed them. Older ones than the remote has also need C(restore_older_keys).
   - The remote is that of the fact C(cluster_topology). No host is contacted.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
@@ -31,6 +31,11 @@ options:
       - Directory of the CAs and keys.
     type: path
     required: true
+  pki_passphrase:
+    description:
+      - Passphrase of the keys in O(pki_directory), to compare their generations with those on the remote.
+    type: str
+    default: ""
   required:
     description:
       - Which changes fail the task if they cannot be sent. The others give a warning.

@@ -12,10 +12,11 @@ import gzip
 import io
 import os
 import re
+import string
 import tarfile
 from collections.abc import Iterable, Iterator, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _generations
 
 NAME = re.compile(r"\d{8}T\d{6}Z\.pki\.vault")
 
@@ -66,17 +67,46 @@ def unpacked(content: bytes, *, below: str = "pki/") -> dict[str, bytes]:
 
 
 def encrypted(files: Mapping[str, bytes], passphrase: str) -> bytes:
-    return _authority.encrypted(packed(files), passphrase)
+    """ansible-vault strips white space from the ends of a password, so the archive is encrypted without it."""
+    if not (stripped := passphrase.strip(string.whitespace)):
+        raise ArchiveError("The passphrase is only white space. Correct pki_archive_passphrase.")
+    return _authority.encrypted(packed(files), stripped)
 
 
-def open_archive(content: bytes, passphrase: str) -> dict[str, bytes]:
-    """Decrypt an archive and return its files."""
+def decrypted(content: bytes, passphrase: str) -> bytes:
+    """Earlier versions did not strip the passphrase, so both forms are tried."""
     try:
-        return unpacked(_authority.decrypted(content, passphrase))
+        try:
+            return _authority.decrypted(content, passphrase.strip(string.whitespace) or passphrase)
+        except _authority.AuthorityError:
+            return _authority.decrypted(content, passphrase)
     except _authority.AuthorityError as error:
         raise ArchiveError(str(error)) from None
 
 
-def expired(names: Iterable[str], keep: int) -> list[str]:
-    """Names of the archives to delete if the newest ones are kept. 0 keeps all."""
-    return sorted(name for name in names if NAME.fullmatch(name))[:-keep] if keep else []
+def open_archive(content: bytes, passphrase: str) -> dict[str, bytes]:
+    """Decrypt an archive and return its files."""
+    return unpacked(decrypted(content, passphrase))
+
+
+def expired(names: Iterable[str], keep: int, *, new: str = "") -> list[str]:
+    """Names of the archives beyond the newest ones. 0 keeps all. The one that was just saved, C(new), is the newest also if the clock is behind."""
+    return sorted(filter(NAME.fullmatch, names), key=lambda name: (name == new, name))[:-keep] if keep else []
+
+
+def replaceable(archives: Mapping[str, Mapping[str, bytes]], *, among: Iterable[str], pki_passphrase: str) -> list[str]:
+    """Which of some archives can be deleted, because one that stays has all their keys. Snapshots in any place may need these keys.
+
+    Args:
+        archives: the files of each archive that can be opened, by name. Others are never deleted.
+        among: the names of those that have expired.
+        pki_passphrase: encrypts the keys in them.
+    """
+    candidates, found = sorted(archives.keys() & among, reverse=True), []
+    kept = [files for name, files in archives.items() if name not in candidates]
+    for name in candidates:
+        if any(_generations.can_replace(files, archives[name], pki_passphrase) for files in kept):
+            found.append(name)
+        else:
+            kept.append(archives[name])
+    return sorted(found)

@@ -61,6 +61,12 @@ class Remote:
     def read(self, name: str) -> bytes:
         return self._run("cat", self._at(name))
 
+    def read_folder(self, folder: str) -> dict[str, bytes]:
+        """The content of all files of a folder, by path. One call of rclone is faster than one for each file."""
+        with tempfile.TemporaryDirectory() as copy:
+            self._run("copy", "--max-depth=1", f"--exclude=*{PART}", self._at(folder), copy)
+            return {f"{folder}/{path.name}": path.read_bytes() for path in Path(copy).iterdir()}
+
     def download(self, name: str, path: Path) -> None:
         self._run("copyto", "--ignore-times", self._at(name), str(path))
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import hashlib
 import json
 import os
 import re
@@ -25,14 +26,28 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import RemoteError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._state_plan import PARTS, PKI, Files
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._state_plan import PARTS, PKI, Archive, Files, History, Seal
 
-NAME = re.compile(r"state/(\d{6})-\d{8}T\d{6}Z-[0-9a-f]+\.vault")
+FOLDER = "state"
+LAST_NUMBER = 999_999
+NAME = re.compile(FOLDER + r"/(\d{6})-\d{8}T\d{6}Z-[0-9a-f]+\.vault")
 OWNER = ".remote-owner.json"
 """In each archive: the name of the cluster, and how Ansible reaches its masters."""
+SEAL = ".remote-seal.json"
 BASE = ".quorate-remote.json"
+REPLACED = ".pki-replaced"
+"""Beside the records: an archive of each pki that a fetch has replaced."""
 
 NO_PASSPHRASE = "cluster_remote needs pki_archive_passphrase or pki_passphrase in every run, because the CAs and keys are encrypted there."
+OLDER = (
+    "{pki} has older keys than {remote}. They are kept for a restore, and become the newest there once the masters run with them. To use those of "
+    "the remote, move {pki} to a safe place."
+)
+IN_DOUBT = (
+    "{latest} in {remote} has older CAs or keys than {current}, and does not say whether a restore has returned to them. Run backup from a control "
+    "node with the pki that the cluster uses. Without one, add -e restore_older_keys=true if the cluster uses the older keys. If it does not, move "
+    "the archives after {current} out of the remote."
+)
 
 
 def _newest(names: list[str]) -> str:
@@ -50,6 +65,8 @@ class State:
         passphrase: encrypts it there.
         owner: C(name) and C(masters) of the cluster of this run.
         take_over: whether the remote may have another owner, or may have lost archives.
+        pki_passphrase: encrypts the keys in pki.
+        older_keys: whether pki may be older than the remote on purpose.
     """
 
     folder: Path
@@ -58,36 +75,52 @@ class State:
     passphrase: str = dataclasses.field(repr=False)
     owner: Mapping[str, Any]
     take_over: bool = False
+    pki_passphrase: str = dataclasses.field(default="", repr=False)
+    older_keys: bool = False
 
     def is_known(self) -> bool:
         """Whether this folder has CAs, and has been compared with this remote before."""
-        return bool(self._base()) and PKI in _state_plan.digests(self._files())
+        base = self._base()
+        return bool(base) and not base.get("is_replacing") and PKI in _state_plan.digests(self._files())
+
+    def is_older(self) -> bool:
+        """Whether the last fetch has kept a pki that is older than the remote."""
+        return bool(self._base().get("is_older"))
 
     def changed(self) -> list[str]:
-        """The parts that the remote does not have like this. OWNER is one of them."""
+        """The parts that the newest archive of the remote does not have like this. OWNER is one of them."""
         local, base = _state_plan.digests(self._files()), self._base()
         parts = [name for name in PARTS if local.get(name) != base.get("digests", {}).get(name)]
+        parts += [PKI] if base.get("is_settled") is False and PKI not in parts else []
         return [*parts, *([OWNER] if base.get("owner") != self.owner else [])] if PKI in local else []
+
+    def newest_keys(self) -> dict[str, bytes]:
+        """The files of pki that a new control node would get, by their names in it."""
+        return _state_plan.pki_of(self._history(self._names()).current.files)
 
     def fetch(self) -> tuple[list[str], list[str]]:
         """Take what others have changed from the newest archive. Returns the files of the remote, and warnings."""
         with _local.locked(str(self.folder / f"{BASE}.lock")):
-            names = self._names()
-            return names, self._fetch(names, may_take_keys=True)
+            names, base = self._names(), self._base()
+            is_as_before = base.get("is_settled") and base["name"] == _newest(names) and PKI not in self.changed() and self.is_known()
+            return names, self._fetch(names, self._history(names, only_newest=bool(is_as_before)), may_take_keys=True)
 
     def send(self) -> str:
         """Store the state as the next archive, and return its name."""
         with _local.locked(str(self.folder / f"{BASE}.lock")):
             # A run on other workers may have sent its records meanwhile.
             names = self._names()
-            if (former := _newest(names)) != self._base().get("name"):
-                self._fetch(names, may_take_keys=False)
+            self._fetch(names, history := self._history(names), may_take_keys=False)
+            number = int(found[1]) + 1 if (found := NAME.fullmatch(_newest(names))) else 1
+            if number > LAST_NUMBER:
+                raise RemoteError(f"No number follows {_newest(names)} in {self.remote.path}. If it is a copy, delete it.")
             _records.advance(str(self.folder))
-            number, files = int(found[1]) + 1 if (found := NAME.fullmatch(former)) else 1, self._files()
-            name = f"state/{number:06}-{time_stamp()}-{secrets.token_hex(2)}.vault"
-            packed = _archive.packed({**files, OWNER: json.dumps(self.owner).encode()}, below="")
-            self.remote.write(name, _authority.encrypted(packed, self.passphrase))
-            self._save_base(name, _state_plan.digests(files), owner=self.owner)
+            name, files = f"{FOLDER}/{number:06}-{time_stamp()}-{secrets.token_hex(2)}.vault", self._files()
+            seal = Seal(name, history.returns + self.is_older(), tuple(sorted(history.seen)))
+            about = {OWNER: json.dumps(self.owner).encode(), SEAL: json.dumps(dataclasses.asdict(seal)).encode()}
+            # The passphrase is not stripped, because earlier versions have to read the same remote.
+            self.remote.write(name, _authority.encrypted(_archive.packed({**files, **about}, below=""), self.passphrase))
+            self._save_base(name=name, digests=_state_plan.digests(files), owner=self.owner, returns=seal.returns)
             return name
 
     def _names(self) -> list[str]:
@@ -100,45 +133,89 @@ class State:
             )
         return names
 
-    def _fetch(self, names: list[str], *, may_take_keys: bool) -> list[str]:
-        name = _newest(names)
-        theirs = self._open(name) if name else {}
+    def _history(self, names: list[str], *, only_newest: bool = False) -> History:
+        """The earlier archives are read only if the newest one has no seal, or that of another name."""
+        if not (name := _newest(names)):
+            return History()
+        archives = [self._open(name, self.remote.read(name))]
+        if archives[0].seal.name != name and not only_newest:
+            for other, content in self.remote.read_folder(FOLDER).items():
+                with contextlib.suppress(RemoteError):  # it is damaged, or has another passphrase
+                    archives += [self._open(other, content)] if NAME.fullmatch(other) and other != name else []
+        return _state_plan.history(archives, self.pki_passphrase)
+
+    def _fetch(self, names: list[str], history: History, *, may_take_keys: bool) -> list[str]:
+        theirs = history.latest.files
         owner = json.loads(theirs.get(OWNER, b"{}"))
-        if owner and not self.take_over:
+        # The owner of a remote that was taken over stays in the base until the next archive is sent.
+        if owner and not self.take_over and (may_take_keys or owner != self._base().get("owner")):
             self._check_owner(owner)
-        ours, base, remote = self._files(), self._base(), _state_plan.digests(theirs)
-        # If the remote has lost archives, the keys of this folder are the newer ones.
-        has_lost = self.take_over and base.get("name") and base["name"] not in names
-        known = remote if has_lost else base.get("digests", {})
-        keys = _state_plan.keys(local=_state_plan.digests(ours).get(PKI), base=known.get(PKI), remote=remote.get(PKI))
-        if keys == "conflict":
+        is_older, warnings = self._update_keys(names, history, may_take_keys=may_take_keys)
+        records = {record: theirs[record].decode("utf-8", "replace") for record in _revision.SUBJECTS if record in theirs}
+        warnings += _records.update(str(self.folder), records, source=self.remote.path).warnings
+        is_settled = history.current.name == _newest(names)
+        if not is_settled:
+            warnings.append(
+                f"{_newest(names)} in {self.remote.path} is a copy of an earlier archive, or has older keys than {history.current.name}. "
+                "Run backup, which makes the keys of the cluster the newest there again."
+            )
+        self._save_base(
+            name=history.current.name,
+            digests={**_state_plan.digests(theirs), **_state_plan.digests(_state_plan.part(history.current.files, PKI))},
+            owner=owner,
+            returns=max(history.returns, self._base().get("returns", 0)) if self._base().get("name") in names else history.returns,
+            is_older=is_older,
+            is_settled=is_settled,
+        )
+        return warnings
+
+    def _update_keys(self, names: list[str], history: History, *, may_take_keys: bool) -> tuple[bool, list[str]]:
+        """Returns whether pki stays older than the remote on purpose, and warnings."""
+        ours, base = self._files(), self._base()
+        local, remote, latest = (_state_plan.digests(files).get(PKI) for files in (ours, history.current.files, history.latest.files))
+        # If the remote has lost archives, the keys of this folder may be the newer ones.
+        known = remote if self.take_over and base.get("name") and base["name"] not in names else base.get("digests", {}).get(PKI)
+        found = _state_plan.compare(ours, history, self.pki_passphrase) if local != remote else _state_plan.Comparison()
+        has_returned = history.returns > base.get("returns", 0)
+        # The next run after an interrupted restore must not bring the newer keys to masters that already run with the older ones.
+        wants_older = self.older_keys or (bool(base.get("is_older")) and known == remote) or (history.is_in_doubt and local == latest)
+        verdict = _state_plan.keys(local=local, base=known, remote=remote, found=found, wants_older=wants_older, has_returned=has_returned)
+        if base.get("is_replacing") and remote:
+            verdict = "take"
+        if verdict == "conflict":
             raise RemoteError(
                 f"{self.pki} differs from the CAs and keys in {self.remote.path}, and is no copy that this run could update. "
                 f"Move {self.pki} to a safe place, and run again to use those of the remote."
             )
-        if keys == "take":
-            if not may_take_keys:
-                raise RemoteError(f"Another run has changed the CAs or keys in {self.remote.path} since this one began.")
-            self._replace(_state_plan.part(ours, PKI), _state_plan.part(theirs, PKI))
-        records = {record: theirs[record].decode("utf-8", "replace") for record in _revision.SUBJECTS if record in theirs}
-        warnings = _records.update(str(self.folder), records, source=self.remote.path).warnings
-        self._save_base(name, remote, owner=owner)
-        return warnings
+        if verdict == "keep":
+            return found.is_behind, [OLDER.format(pki=self.pki, remote=self.remote.path)] if found.is_behind else []
+        if not may_take_keys:
+            raise RemoteError(
+                f"Another run has changed the CAs or keys in {self.remote.path} since this one began, or {self.pki} is older."
+            )
+        if history.is_in_doubt and not self.older_keys:
+            raise RemoteError(IN_DOUBT.format(latest=history.latest.name, current=history.current.name, remote=self.remote.path))
+        copy = self._replace(_state_plan.part(ours, PKI), _state_plan.part(history.latest.files, PKI))
+        if not copy or (local == known and not has_returned):
+            return history.is_in_doubt, []
+        cause = "a restore has returned to older keys on purpose" if local == known else "it was outdated or incomplete"
+        return history.is_in_doubt, [f"{self.pki} was replaced by that of {self.remote.path}, because {cause}. It is kept as {copy}."]
 
-    def _open(self, name: str) -> dict[str, bytes]:
-        content = self.remote.read(name)
+    def _open(self, name: str, content: bytes) -> Archive:
         try:
             # Only the passphrase proves that the team has written it.
             if not _authority.is_encrypted(content):
                 raise _archive.ArchiveError("it is not encrypted")
-            files = _archive.unpacked(_authority.decrypted(content, self.passphrase), below="")
-        except (_archive.ArchiveError, _authority.AuthorityError) as error:
+            files = _archive.unpacked(_archive.decrypted(content, self.passphrase), below="")
+        except _archive.ArchiveError as error:
             raise RemoteError(
                 f"{name} in {self.remote.path} cannot be opened: {str(error).rstrip('.')}. Check pki_archive_passphrase."
             ) from None
         if outside := [path for path in files if os.path.isabs(path) or ".." in path.split("/")]:
             raise RemoteError(f"{name} in {self.remote.path} has a file outside of the folder of the cluster: {outside[0]!r}.")
-        return files
+        said = json.loads(files.get(SEAL, b"{}"))
+        seal = Seal(said.get("name", ""), said.get("returns", 0), tuple(said.get("seen", ())))
+        return Archive(name, hashlib.sha256(content).hexdigest(), files, seal)
 
     def _check_owner(self, owner: Mapping[str, Any]) -> None:
         if owner["name"] != self.owner["name"] or not set(owner["masters"]) & set(self.owner["masters"]):
@@ -154,19 +231,31 @@ class State:
     def _path(self, name: str) -> Path:
         return self.pki / name.partition("/")[2]
 
-    def _replace(self, old: Files, new: Files) -> None:
+    def _keep_copy(self, files: Files) -> Path:
+        """It is encrypted, because pki may be on a safer disk than this folder."""
+        _local.make_private_directory(str(folder := self.folder / REPLACED))
+        _local.write_private(str(folder / ".gitignore"), b"*\n")
+        path = folder / f"{time_stamp()}-{secrets.token_hex(2)}.pki.vault"
+        _local.write_private(str(path), _archive.encrypted(_state_plan.pki_of(files), self.passphrase))
+        return path
+
+    def _replace(self, old: Files, new: Files) -> Path | None:
+        """Returns the copy of the old files. The base says that pki is a mix of both until it is saved again."""
+        copy = self._keep_copy(old) if old else None
+        self._write_base({**self._base(), "remote": self.remote.path, "is_replacing": True})
         for name, content in new.items():
             if old.get(name) != content:
                 for parent in reversed(Path(name).parents[:-1]):
                     _local.make_private_directory(str(self._path(str(parent))))
                 _local.write_private(str(self._path(name)), content)
-                if Path(name).name == _authority.PROGRAM:
-                    _local.set_mode(str(self._path(name)), 0o700)
+            if Path(name).name == _authority.PROGRAM and not os.access(self._path(name), os.X_OK):
+                _local.set_mode(str(self._path(name)), 0o700)
         for name in old.keys() - new.keys():
             _local.remove(str(self._path(name)))
             for parent in Path(name).parents[:-2]:
                 with contextlib.suppress(OSError):  # it has other files
                     self._path(str(parent)).rmdir()
+        return copy
 
     def _base(self) -> dict[str, Any]:
         """What the remote had when this folder last saw it. Empty if it never has."""
@@ -176,7 +265,20 @@ class State:
                 return found
         return {}
 
-    def _save_base(self, name: str, digests: Mapping[str, str], *, owner: Mapping[str, Any]) -> None:
-        base = {"remote": self.remote.path, "name": name, "digests": digests, "owner": owner}
+    def _save_base(
+        self,
+        *,
+        name: str,
+        digests: Mapping[str, str],
+        owner: Mapping[str, Any],
+        returns: int,
+        is_older: bool = False,
+        is_settled: bool = True,
+    ) -> None:
+        """C(is_older): pki is older than the remote on purpose. C(is_settled): the archive C(name) has the highest number."""
+        seen = {"remote": self.remote.path, "name": name, "digests": digests, "owner": owner, "returns": returns}
+        self._write_base({**seen, "is_older": is_older, "is_settled": is_settled})
+
+    def _write_base(self, base: Mapping[str, Any]) -> None:
         if base != self._base():
             _local.write_private(str(self.folder / BASE), json.dumps(base).encode())

@@ -3,6 +3,7 @@
   quorate.kubernetes.remote_state:
     pki_directory: "{{ pki_directory }}"
     passphrase: "{{ pki_archive_passphrase }}"
+    pki_passphrase: "{{ pki_passphrase }}"
     settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"
     required: "{{ __pki_remote_required | default('all') }}"
   # They are files of the control node.

@@ -49,7 +49,8 @@ def fetch(state, *, take_over=False):
 
 
 def content(state):
-    return {name: _revision.MARK.sub("", data.decode()) for name, data in _archive.files_of(str(state.folder)).items()}
+    files = _archive.files_of(str(state.folder)).items()
+    return {name: _revision.MARK.sub("", data.decode()) for name, data in files if not name.startswith(_state.REPLACED)}
 
 
 @pytest.fixture
@@ -193,9 +194,11 @@ def test_runs_in_empty_folders(store, tmp_path):
     assert "certificates" not in {module for _name, module, _arguments in run.calls}
     run = cluster.playbook("reset", "--extra-vars=reset_confirmed=true reset_delete_pki=true")
     assert (run.code, "would fetch the same CAs from the remote" in run.output) == (2, True), run.output
+    lost = (cluster.inventory / "pki/encryption/keys.json").read_bytes()
     (cluster.inventory / "pki/encryption/keys.json").unlink()
     archives = sorted(store.rglob("*"))
-    assert (cluster.playbook("site").code, sorted(store.rglob("*"))) == (2, archives)
+    cluster.playbook("site").ok()
+    assert ((cluster.inventory / "pki/encryption/keys.json").read_bytes(), sorted(store.rglob("*"))) == (lost, archives)
     store.rename(store.with_name("away"))
     assert "the remote cannot be read" in cluster.playbook("status").output
     run = in_empty_folder("site")

@@ -11,8 +11,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._archive import ArchiveError
+from tests import keys
 
 FILES = {"etcd/ca.crt": b"certificate", "etcd/ca.key": b"\x00\xffkey", "encryption/keys.json": b"[]"}
 
@@ -42,9 +43,10 @@ def test_symlinks_are_archived_with_their_content(directory: Path, tmp_path: Pat
     assert _archive.files_of(str(directory))["kubernetes/ca.crt"] == b"company"
 
 
-def test_ansible_vault_and_tar_can_extract_the_archive(tmp_path: Path) -> None:
-    (tmp_path / "x.pki.vault").write_bytes(_archive.encrypted(FILES, "secret"))
-    (tmp_path / "password").write_text("secret\n", encoding="ascii")
+@pytest.mark.parametrize("passphrase", ["secret", " secret \n"])
+def test_ansible_vault_and_tar_can_extract_the_archive(tmp_path: Path, passphrase: str) -> None:
+    (tmp_path / "x.pki.vault").write_bytes(_archive.encrypted(FILES, passphrase))
+    (tmp_path / "password").write_text(f"{passphrase}\n", encoding="ascii")
     vault = Path(sys.executable).with_name("ansible-vault")
     subprocess.run(
         [vault, "decrypt", "--vault-password-file=password", "--output=pki.tar.gz", "x.pki.vault"],
@@ -55,6 +57,16 @@ def test_ansible_vault_and_tar_can_extract_the_archive(tmp_path: Path) -> None:
     subprocess.run(["tar", "-xzf", "pki.tar.gz"], cwd=tmp_path, check=True)
     assert _archive.files_of(str(tmp_path / "pki")) == FILES
     assert {path.stat().st_mode & 0o077 for path in (tmp_path / "pki").rglob("*") if path.is_file()} == {0}
+
+
+def test_archive_of_an_earlier_version_opens_with_its_white_space() -> None:
+    for content in (_authority.encrypted(_archive.packed(FILES), "secret\n"), _archive.encrypted(FILES, "secret\n")):
+        assert _archive.open_archive(content, "secret\n") == FILES
+
+
+def test_white_space_alone_is_no_passphrase() -> None:
+    with pytest.raises(ArchiveError, match="only white space"):
+        _archive.encrypted(FILES, " " * 16)
 
 
 def tar(name: str) -> bytes:
@@ -82,3 +94,10 @@ def test_only_archives_expire() -> None:
     names = ["20261121T120000Z.pki.vault", "20261120T120000Z.pki.vault", "20261119T120000Z.db", "mine.pki.vault"]
     assert _archive.expired(names, 1) == ["20261120T120000Z.pki.vault"]
     assert _archive.expired(names, 0) == []
+    assert _archive.expired(names, 1, new=names[1]) == [names[0]]
+
+
+def test_last_archive_with_a_key_stays() -> None:
+    forgetful = keys.without(keys.rotated(keys.made(), "encryption"), _authority.FORMER_ENCRYPTION_KEYS)
+    archives = {"1": keys.made("other"), "2": keys.made(), "3": keys.made(), "4": forgetful, "5": forgetful}
+    assert _archive.replaceable(archives, among=["0", "1", "2", "3", "4"], pki_passphrase="") == ["2", "4"]
