@@ -1,6 +1,6 @@
 ---
-# Saves a verified snapshot of etcd on a member and on the control node.
-# Also saves the CAs and keys on the control node, in an encrypted archive. With cluster_remote, both also go there.
+# Saves a snapshot of etcd on a member and on the control node, and the CAs and keys in an encrypted archive.
+# It checks that the archive decrypts the snapshot. With cluster_remote, both also go there.
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
   vars: {__cluster_needs: etcd}

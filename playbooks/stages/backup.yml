@@ -15,36 +15,57 @@
       {{ pki_archive_passphrase | default(hostvars[__backup_members[0]].pki_archive_passphrase)
       | default(pki_passphrase) | default(hostvars[__backup_members[0]].pki_passphrase) | default('') | length > 0 }}
   tasks:
+    - name: Check that the snapshot can be sent
+      ansible.builtin.assert:
+        that: etcd_snapshot_destination | length > 0
+        fail_msg: No backup was saved, because cluster_remote needs the snapshot on the control node. Remove the empty etcd_snapshot_destination.
+        quiet: true
+      when: cluster_topology.remote | length > 0
+
+    - name: Compare the CAs with the hosts
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.pki
+        tasks_from: authorities
+        apply: {check_mode: true}
+
+    # Keys always come before the snapshot that needs them, so that an interrupted run leaves no snapshot without them.
+    - name: Save the CAs and keys in an encrypted archive
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.pki
+        tasks_from: archive
+      vars:
+        __pki_confirmed_only: true
+
     - name: Save the snapshot from one member
       ansible.builtin.import_role:
         name: quorate.kubernetes.etcd
         tasks_from: snapshot
 
-    - name: Save the CAs and keys in an encrypted archive
+    - name: Send the CAs and keys to the remote
       ansible.builtin.import_role:
         name: quorate.kubernetes.pki
-        tasks_from: archive
-
-    - name: Send the backup to the remote
+        tasks_from: remote
       when: cluster_topology.remote | length > 0
-      block:
-        # An outdated or incomplete folder must not reach the other control nodes.
-        - name: Compare the CAs with the hosts
-          ansible.builtin.include_role:
-            name: quorate.kubernetes.pki
-            tasks_from: authorities
-            apply: {check_mode: true}
 
-        - name: Send the CAs and keys, before the snapshot that needs them
-          ansible.builtin.import_role:
-            name: quorate.kubernetes.pki
-            tasks_from: remote
+    - name: Check the backup
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.pki
+        tasks_from: check_backup
+      vars:
+        __pki_snapshot: "{{ __etcd_saved.fetched.path | default('') }}"
 
-        - name: Send the snapshot
-          ansible.builtin.import_role:
-            name: quorate.kubernetes.etcd
-            tasks_from: send_snapshot
+    # The latest snapshot on the remote has to be one that restores.
+    - name: Send the snapshot to the remote
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.etcd
+        tasks_from: send_snapshot
+      when: cluster_topology.remote | length > 0 and not __pki_backup.problem
 
     - name: Tell status and the alerts about the backup
       quorate.kubernetes.cluster_records:
-        backup: "{{ 'whole' if __pki_archived.path is defined else 'snapshot' }}"
+        backup: "{{ __pki_backup.backup }}"
+
+    - name: Fail if the snapshot is without its keys
+      ansible.builtin.fail:
+        msg: "{{ __pki_backup.problem }}"
+      when: __pki_backup.problem | length > 0

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 from typing import Any
 
@@ -13,18 +14,28 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _folder_owners, _snapshots
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _generations, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 
 ARGUMENT_SPEC: dict[str, Any] = {
+    "confirmed_only": {"type": "bool", "default": False},
     "keep": {"type": "int", "default": 0},
     "passphrase": {"type": "str", "required": True, "no_log": True},
     "path": {"type": "path", "required": True},
     "pki_directory": {"type": "path", "required": True},
+    "pki_passphrase": {"type": "str", "default": "", "no_log": True},
 }
 
 NO_PASSPHRASE = (
     "There is no backup of the CAs and keys in {pki_directory}, because keys are never saved without a passphrase. Set pki_archive_passphrase, or copy "
     "the directory yourself. Without its encryption keys, nobody can read the Secrets in a snapshot."
+)
+INCOMPLETE = (
+    "{path} is no good backup, because pki lacks {missing}. No archive was deleted. Bring the files back, and run the playbook backup."
+)
+NOT_OPENED = (
+    "{folder} has old archives that this passphrase does not open: {names}. They are kept, because they may have the only keys of a snapshot. "
+    "Delete them when you no longer keep a snapshot of their time."
 )
 
 
@@ -42,6 +53,8 @@ class ActionModule(ActionBase):
         path = os.path.join(_snapshots.safe_folder(folder, sources=(task_vars or {}).get("ansible_inventory_sources") or []), name)
         if not arguments["passphrase"]:
             return {**result, "changed": False, "plan": [], "removed": [], "warnings": [NO_PASSPHRASE.format(**arguments)]}
+        if arguments["confirmed_only"] and not _memory.read().checked:
+            return {**result, "changed": False, "plan": [], "removed": []}
         try:
             shared = _folder_owners.claim_backups(os.path.dirname(path), task_vars or {}, apply=not self._task.check_mode)
             found = self._save(path, {**arguments, "keep": 0} if shared else arguments)
@@ -51,7 +64,8 @@ class ActionModule(ActionBase):
                 "failed": True,
                 "msg": f"Saving {arguments['pki_directory']} in {path} failed: {error} No archive was deleted.",
             }
-        return {**result, **found, "path": path, "diff": _diff.of_plan(found["plan"]), **({"warnings": shared} if shared else {})}
+        warnings = [*shared, *found.pop("warnings", ())]
+        return {**result, **found, "path": path, "diff": _diff.of_plan(found["plan"]), **({"warnings": warnings} if warnings else {})}
 
     def _save(self, path: str, arguments: dict[str, Any]) -> dict[str, Any]:
         if not _x509.HAS_LIBRARY:
@@ -63,13 +77,26 @@ class ActionModule(ActionBase):
             if _archive.open_archive(_local.read(path) or b"", arguments["passphrase"]) == files:
                 return {"changed": False, "plan": [], "removed": []}
             raise _archive.ArchiveError("There is another archive of that name. Choose another name.")
-        folder = os.path.dirname(path)
-        old = _archive.expired([*_names(folder), os.path.basename(path)], arguments["keep"])
+        folder, new = os.path.split(path)
+        archives = _opened(folder, arguments["passphrase"])
+        if missing := ", ".join(_generations.missing(files)):
+            if arguments["confirmed_only"]:
+                raise _archive.ArchiveError(f"The directory lacks {missing}. Bring that back from the newest archive.")
+            expired, warnings = [], [INCOMPLETE.format(path=path, missing=missing)]
+        else:
+            expired = _archive.expired([*_names(folder), new], arguments["keep"], new=new)
+            closed = ", ".join(name for name in expired if name not in archives)
+            warnings = [NOT_OPENED.format(folder=folder, names=closed)] if closed else []
+        # Only masters can show that the cluster has returned to older keys.
+        if archives and not _memory.read().checked:
+            _refuse_older(files, archives[max(archives)], name=max(archives), pki_passphrase=arguments["pki_passphrase"])
+        old = _archive.replaceable({**archives, new: files}, among=expired, pki_passphrase=arguments["pki_passphrase"])
         if not self._task.check_mode:
             self._write(path, files, arguments["passphrase"])
             for name in old:
                 os.unlink(os.path.join(folder, name))
-        return {"changed": True, "plan": [f"save {len(files)} files in {path}", *(f"delete {name}" for name in old)], "removed": old}
+        plan = [f"save {len(files)} files in {path}", *(f"delete {name}" for name in old)]
+        return {"changed": True, "plan": plan, "removed": old, "warnings": warnings}
 
     def _write(self, path: str, files: dict[str, bytes], passphrase: str) -> None:
         _local.make_private_directory(os.path.dirname(path))
@@ -77,6 +104,22 @@ class ActionModule(ActionBase):
         if _archive.open_archive(_local.read(path) or b"", passphrase) != files:
             os.unlink(path)
             raise _archive.ArchiveError("The new archive was damaged, so it was deleted. Check the disk.")
+
+
+def _refuse_older(files: dict[str, bytes], newest: dict[str, bytes], *, name: str, pki_passphrase: str) -> None:
+    if reasons := _generations.behind(_generations.of(files, pki_passphrase), _generations.of(newest, pki_passphrase)):
+        raise _archive.ArchiveError(
+            f"The directory is older than the archive {name}: {', '.join(reasons)}. Get the current one, or run the playbook backup, which asks the masters."
+        )
+
+
+def _opened(folder: str, passphrase: str) -> dict[str, dict[str, bytes]]:
+    """The files of each archive that can be opened."""
+    found = {}
+    for name in filter(_archive.NAME.fullmatch, _names(folder)):
+        with contextlib.suppress(_archive.ArchiveError, _local.LocalError):
+            found[name] = _archive.open_archive(_local.read(os.path.join(folder, name)) or b"", passphrase)
+    return found
 
 
 def _names(folder: str) -> list[str]:

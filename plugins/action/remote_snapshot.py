@@ -12,7 +12,7 @@ from typing import Any, ClassVar
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _remote_state, _snapshots
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _backups, _decision, _remote_state, _snapshots
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client
 
 
@@ -30,23 +30,20 @@ class ActionModule(_decision.DecisionAction):
     def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         remote, path = _client.Remote(arguments["remote"], arguments["settings"]), Path(arguments["path"])
         try:
-            names = _remote_state.snapshots(remote.names())
             if arguments["state"] == "sent":
-                plan = self._send(remote, path, names=names, keep=arguments["keep"])
+                plan = self._send(remote, path, keep=arguments["keep"])
             else:
                 folder = _snapshots.safe_folder(str(path), sources=task_vars.get("ansible_inventory_sources") or [])
-                if not names:
-                    raise _client.RemoteError(f"{remote.path} has no snapshot. Name a file with -e restore_snapshot=PATH.")
-                path = Path(folder, names[-1])
-                plan = self._fetch(remote, path)
+                path, is_new = _backups.fetch_latest(remote, folder, apply=not self._task.check_mode)
+                plan = [f"fetch {path.name} from {remote.path}"] * is_new
         except (_client.RemoteError, _local.LocalError, OSError) as error:
             raise _decision.Refused(str(error)) from error
         return {"changed": bool(plan), "path": str(path), "plan": plan, "diff": _diff.of_plan(plan)}
 
-    def _send(self, remote: _client.Remote, path: Path, *, names: list[str], keep: int) -> list[str]:
+    def _send(self, remote: _client.Remote, path: Path, *, keep: int) -> list[str]:
+        names = _remote_state.snapshots(remote.names())
         new = path.name not in names
-        # With a clock that is behind, the new one is not among the newest.
-        old = [name for name in _snapshot_plan.expired(list({*names, path.name}), keep) if name != path.name]
+        old = _snapshot_plan.expired({*names, path.name}, keep, new=path.name)
         if not self._task.check_mode:
             try:
                 if new:
@@ -56,21 +53,3 @@ class ActionModule(_decision.DecisionAction):
             for name in old:
                 remote.delete(_remote_state.SNAPSHOTS + name)
         return [*[f"send {path.name} to {remote.path}"] * new, *(f"delete {name} there" for name in old)]
-
-    def _fetch(self, remote: _client.Remote, path: Path) -> list[str]:
-        if path.exists():
-            return []
-        if not self._task.check_mode:
-            _local.make_private_directory(str(path.parent))
-            new = path.with_name(f".{path.name}.part")
-            try:
-                remote.download(_remote_state.SNAPSHOTS + path.name, new)
-                if problem := _snapshots.facts(new)["problem"]:
-                    raise _client.RemoteError(
-                        f"The latest snapshot in {remote.path} is damaged. Download an older one, and name it. {problem}"
-                    )
-                _local.set_mode(str(new), _local.FILE_MODE)
-                new.replace(path)
-            finally:
-                new.unlink(missing_ok=True)
-        return [f"fetch {path.name} from {remote.path}"]

@@ -262,7 +262,7 @@ class EtcdSnapshot:
         self.facts = self.verify(new)
         _files.rename_file(new, self.path)
         _files.sync_directory(folder)
-        self.removed = _snapshot_plan.expired(os.listdir(folder), self._params["keep"])
+        self.removed = _snapshot_plan.expired(os.listdir(folder), self._params["keep"], new=os.path.basename(self.path))
         for name in self.removed:
             _files.remove_file(os.path.join(folder, name))
 

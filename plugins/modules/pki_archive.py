@@ -15,6 +15,7 @@ description:
     repaired without its authorities.
   - The archive is a compressed tar archive in the format of C(ansible-vault). Only its owner can read it.
   - The module reads the new archive back and compares it before it deletes older ones.
+  - It fails if the directory is older or less complete than the newest archive, unless masters have confirmed it in this run.
   - The module runs on the control node. No host is contacted.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
@@ -26,15 +27,21 @@ attributes:
     details:
       - An existing archive with the same content is kept. Use the time as its name.
 options:
+  confirmed_only:
+    description:
+      - Whether to save nothing unless masters have confirmed in this run that the directory is complete and current.
+    type: bool
+    default: false
   keep:
     description:
       - How many archives to keep in the directory of O(path).
       - Only files that are named after a time in UTC are deleted, such as C(20261121T120000Z.pki.vault). V(0) keeps all.
+      - An older archive stays if it has keys that no other one has, if it cannot be opened, or if the directory is incomplete.
     type: int
     default: 0
   passphrase:
     description:
-      - Encrypts the archive. Nobody can open the archive without it.
+      - Encrypts the archive. Nobody can open the archive without it. White space at its ends is ignored, as by C(ansible-vault).
       - If it is empty, the module saves nothing and returns a warning.
     type: str
     required: true
@@ -48,6 +55,11 @@ options:
       - Directory to back up.
     type: path
     required: true
+  pki_passphrase:
+    description:
+      - Passphrase of the keys in O(pki_directory), to compare them with those of older archives.
+    type: str
+    default: ""
 seealso:
   - module: quorate.kubernetes.etcd_snapshot
 """
@@ -66,7 +78,7 @@ EXAMPLES = r"""
 RETURN = r"""
 path:
   description: File of the archive.
-  returned: if there is a passphrase
+  returned: unless nothing was saved because of O(passphrase) or O(confirmed_only)
   type: str
 plan:
   description: What was done, or would be in check mode, one sentence each.

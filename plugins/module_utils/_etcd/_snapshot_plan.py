@@ -72,9 +72,12 @@ def source(cluster: _model.Cluster, *, preferred: Optional[int]) -> _model.Membe
     return next((member for member in healthy if member.identity == preferred), healthy[0])
 
 
-def expired(names: Iterable[str], keep: int) -> list[str]:
-    """Snapshots to delete, so that only the newest are kept. Files whose name is not a UTC time are ignored. 0 keeps all."""
-    snapshots = sorted(name for name in names if NAME.fullmatch(name))
+def expired(names: Iterable[str], keep: int, *, new: str = "") -> list[str]:
+    """Snapshots to delete, so that only the newest are kept. Files whose name is not a UTC time are ignored. 0 keeps all.
+
+    The one that was just saved, C(new), is the newest also if the clock is behind.
+    """
+    snapshots = sorted((name for name in names if NAME.fullmatch(name)), key=lambda name: (name == new, name))
     return snapshots[:-keep] if keep else []
 
 

@@ -138,7 +138,7 @@ def receive(folder: str, name: str, *, fetch: Callable[[str], None], sha256: str
         new.replace(path)
     finally:
         new.unlink(missing_ok=True)
-    removed = _snapshot_plan.expired(os.listdir(folder), keep)
+    removed = _snapshot_plan.expired(os.listdir(folder), keep, new=name)
     for old in removed:
         Path(folder, old).unlink()
     return str(path), removed

@@ -4,5 +4,8 @@
     pki_directory: "{{ pki_directory }}"
     path: "{{ pki_archive_directory }}/{{ now(utc=true, fmt='%Y%m%dT%H%M%SZ') }}.pki.vault"
     passphrase: "{{ pki_archive_passphrase }}"
+    pki_passphrase: "{{ pki_passphrase }}"
+    # The stage backup sets it.
+    confirmed_only: "{{ __pki_confirmed_only | default(false) }}"
     keep: "{{ pki_archive_keep }}"
   register: __pki_archived

@@ -13,6 +13,7 @@ import yaml
 
 import ansible_collections.quorate.kubernetes.plugins.action.pki_archive as action
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive
+from tests import keys
 
 COLLECTIONS = Path(action.__file__).parents[5]
 OLD, NEW = "20261120T120000Z.pki.vault", "20261121T120000Z.pki.vault"
@@ -20,10 +21,9 @@ OLD, NEW = "20261120T120000Z.pki.vault", "20261121T120000Z.pki.vault"
 
 @pytest.fixture
 def folder(tmp_path: Path) -> Path:
-    (tmp_path / "pki/etcd").mkdir(parents=True)
-    (tmp_path / "pki/etcd/ca.key").write_bytes(b"key")
+    keys.write(tmp_path / "pki", keys.made())
     (tmp_path / "snapshots").mkdir()
-    (tmp_path / "snapshots" / OLD).write_bytes(b"old")
+    (tmp_path / "snapshots" / OLD).write_bytes(_archive.encrypted(keys.made(), "secret"))
     return tmp_path
 
 
@@ -57,7 +57,7 @@ def test_archive_is_saved_and_expired_ones_are_deleted(folder: Path) -> None:
     assert archives(folder) == [NEW]
     path = folder / "snapshots" / NEW
     assert path.stat().st_mode & 0o777 == 0o600
-    assert _archive.open_archive(path.read_bytes(), "secret") == {"etcd/ca.key": b"key"}
+    assert _archive.open_archive(path.read_bytes(), "secret") == keys.made()
     assert "secret" not in result.stdout.replace("(secret)", "")
     assert "changed=0" in save(folder).stdout
 
@@ -75,8 +75,24 @@ def test_warning_without_a_passphrase(folder: Path) -> None:
     assert archives(folder) == [OLD]
 
 
+def test_archive_of_another_passphrase_stays(folder: Path) -> None:
+    result = save(folder, given="changed")
+    assert (result.returncode, archives(folder)) == (0, [OLD, NEW])
+    assert "does not open" in " ".join(result.stderr.split())
+
+
+@pytest.mark.parametrize("fault", ["is missing", "from before a rotation"])
+def test_worse_directory_does_not_become_the_newest_archive(folder: Path, fault: str) -> None:
+    if fault == "is missing":
+        (folder / "pki/etcd/ca.key").unlink()
+    else:
+        (folder / "snapshots" / OLD).write_bytes(_archive.encrypted(keys.rotated(keys.made(), "etcd"), "secret"))
+    result = save(folder)
+    assert (result.returncode, fault in " ".join(result.stdout.split()), archives(folder)) == (2, True, [OLD])
+
+
 def test_old_archives_remain_after_an_error(folder: Path) -> None:
-    (folder / "pki/etcd/ca.key").unlink()
+    keys.write(folder / "pki", {})
     result = save(folder)
     assert result.returncode != 0
     assert "The directory is empty" in result.stdout

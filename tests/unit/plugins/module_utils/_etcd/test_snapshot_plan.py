@@ -40,6 +40,10 @@ def test_expired_snapshots(keep: int, expired: list[str]) -> None:
     assert _snapshot_plan.expired(NAMES, keep) == expired
 
 
+def test_new_snapshot_stays_if_the_clock_is_behind() -> None:
+    assert _snapshot_plan.expired(NAMES, 2, new="20261119T120000Z.db") == ["20261120T120000Z.db"]
+
+
 MEMBERS = (Member(1, "m1", ()), Member(2, "m2", ()), Member(3, "m3", ()), Member(4, "m4", (), learner=True))
 NOSPACE, CORRUPT_UNKNOWN = Alarm(1, "NOSPACE"), Alarm(0, "CORRUPT")
 

@@ -1,0 +1,12 @@
+---
+- name: Check that the saved keys decrypt the snapshot
+  quorate.kubernetes.backup_check:
+    snapshot: "{{ __pki_snapshot or omit }}"
+    archive: "{{ __pki_archived.path | default(omit) }}"
+    own_encryption: >-
+      {{ 'encryption-provider-config' in hostvars[cluster_topology.masters[0]].masters_api_server_flags | default({}) | quorate.kubernetes.as_mapping }}
+    passphrase: "{{ pki_archive_passphrase }}"
+    pki_directory: "{{ pki_directory }}"
+    pki_passphrase: "{{ pki_passphrase }}"
+    settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"
+  register: __pki_backup

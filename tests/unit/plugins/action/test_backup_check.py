@@ -1,0 +1,68 @@
+"""What the module backup_check makes of real archives and snapshots."""
+
+from __future__ import annotations
+
+import json
+from types import SimpleNamespace
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.action import backup_check
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _state
+from tests import keys, snapshots
+
+PASSPHRASE = "only a test of passphrases"
+
+
+def secret_of(files):
+    return snapshots.encrypted(b"value", json.loads(files["encryption/keys.json"])[0])
+
+
+@pytest.fixture
+def check(tmp_path, monkeypatch):
+    def run(value, *, files=None, checked=True, remote=(), **changes):
+        monkeypatch.setattr(_memory, "read", lambda: _memory.Memory(checked=checked))
+        snapshots.write(snapshot := tmp_path / "20260102T000000Z.db", {"/registry/secrets/a/b": value})
+        (archive := tmp_path / "20260102T000000Z.pki.vault").write_bytes(_archive.encrypted(files or keys.made(), PASSPHRASE))
+        # The live keys do not count.
+        keys.write(tmp_path / "pki", keys.made("other"))
+        arguments = {name: option.get("default") for name, option in backup_check.ActionModule.ARGUMENT_SPEC.items()}
+        arguments |= {"archive": str(archive), "snapshot": str(snapshot), "passphrase": PASSPHRASE, "pki_directory": str(tmp_path / "pki")}
+        action, topology = SimpleNamespace(_task=SimpleNamespace(check_mode=False)), {"directory": str(tmp_path), "remote": dict(remote)}
+        result = backup_check.ActionModule.decide(action, {**arguments, **changes}, {"cluster_topology": topology})
+        return result["backup"], bool(result["problem"]), len(result.get("warnings", ()))
+
+    return run
+
+
+def test_current_and_former_keys_make_a_whole_backup(check):
+    assert check(secret_of(keys.made())) == ("whole", False, 0)
+    assert check(secret_of(keys.made()), files=keys.rotated(keys.made(), "encryption")) == ("whole", False, 0)
+
+
+@pytest.mark.parametrize(
+    ("cluster", "changes", "verdict"),
+    [
+        pytest.param("other", {}, ("snapshot", True, 0), id="archive lacks the key"),
+        pytest.param("other", {"own_encryption": True}, ("whole", False, 1), id="key of the user"),
+        pytest.param("first", {"checked": False, "archive": None}, ("snapshot", True, 0), id="not confirmed"),
+        pytest.param("first", {"passphrase": "", "archive": None}, ("snapshot", False, 0), id="no passphrase"),
+        pytest.param("first", {"snapshot": None}, ("none", False, 1), id="snapshot stays on the member"),
+    ],
+)
+def test_verdict(check, cluster, changes, verdict):
+    assert check(secret_of(keys.made(cluster)), **changes) == verdict
+
+
+def test_warning_if_the_clock_is_behind(check, tmp_path):
+    (tmp_path / "20270101T000000Z.db").touch()
+    assert check(b"not encrypted") == ("whole", False, 1)
+
+
+def test_remote_needs_the_same_keys(check, monkeypatch):
+    monkeypatch.setattr(_state.State, "newest_keys", lambda _self: {})
+    with pytest.raises(_decision.Refused, match="has other CAs or keys"):
+        check(b"not encrypted", remote={"path": "/mnt/backups", "owner": {}, "snapshot": ""})
