@@ -7,6 +7,7 @@ action_groups:
     - api_servers_info
     - artifacts
     - authorities
+    - backup_check
     - builtin
     - certificates
     - cluster_info
@@ -61,6 +62,7 @@ action_groups:
     - smoke_test
     - status
     - timer
+    - timer_check
     - topology
     - user_data
 plugin_routing:
@@ -92,6 +94,7 @@ plugin_routing:
     host_reset: {action_plugin: quorate.kubernetes.host_module}
     served_certificates: {action_plugin: quorate.kubernetes.host_module}
     timer: {action_plugin: quorate.kubernetes.host_module}
+    timer_check: {action_plugin: quorate.kubernetes.host_module}
     # Deprecated names. docs/reference/deprecated.md lists them.
     local_aside:
       redirect: quorate.kubernetes.local_backup

@@ -74,3 +74,6 @@ pki_backup_failure_unit: "{{ pki_renewal_failure_unit }}"
 # Templates of its units.
 pki_backup_unit_template: backup.service.j2
 pki_backup_timer_template: backup.timer.j2
+
+# Whether a timer is installed only after a trial as its user and with its environment has found the secrets, the remote and a master.
+pki_timer_check: true

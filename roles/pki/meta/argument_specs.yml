@@ -115,6 +115,12 @@ argument_specs:
           - Template of its timer.
         type: str
         default: backup.timer.j2
+      pki_timer_check:
+        description:
+          - Whether a timer of the control node is installed only after a trial as its user and with its environment.
+          - The trial reads the inventory with its secrets and the remote, and logs in to a master. A template of your own for the service is not tried.
+        type: bool
+        default: true
       pki_allow_workspace:
         description:
           - Whether a job of CI or AWX may write CAs and keys to its workspace, although the cluster has no remote.

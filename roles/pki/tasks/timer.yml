@@ -1,5 +1,18 @@
 ---
 # A timer of the control node that runs a playbook. The caller sets __pki_timer, as in vars/main/timers.yml.
+- name: Check that the timer would work
+  quorate.kubernetes.timer_check:
+    command: "{{ __pki_timer_program + __pki_timer.command[:-1] + __pki_timer_trial }}"
+    user: "{{ __pki_timer.user }}"
+    directory: "{{ __pki_timer_directory }}"
+    variables: "{{ __pki_timer_environment | combine({'ANSIBLE_DISPLAY_OK_HOSTS': 'false'}) }}"
+    remedy: >-
+      The timer gets the inventory, but no other option or environment variable of this run. Add what it needs to pki_renewal_arguments, or to the
+      arguments of this timer, such as [--extra-vars=@/srv/cluster/secret.yml, --vault-password-file=/srv/cluster/vault-password]. If the
+      service gets it in another way, set pki_timer_check to false.
+  # What a unit of the user does is unknown.
+  when: __pki_timer.installed | bool and pki_timer_check | bool and (role_path ~ '/templates/' ~ __pki_timer.unit_template) is file
+
 - name: Install or remove the timer
   quorate.kubernetes.timer:
     name: "{{ __pki_timer.unit }}"

@@ -10,6 +10,7 @@ __pki_renewal_timer:
   user: "{{ pki_renewal_user }}"
   failure_unit: "{{ pki_renewal_failure_unit }}"
   command: "{{ __pki_renewal_command }}"
+  can_do_without: [pki_archive_passphrase]
 
 __pki_backup_timer:
   description: Back up a Kubernetes cluster
@@ -26,3 +27,29 @@ __pki_backup_timer:
 __pki_renewal_command: "{{ __pki_inventories + pki_renewal_arguments | quorate.kubernetes.as_list + ['quorate.kubernetes.renew_certificates'] }}"
 
 __pki_inventories: "{{ ansible_inventory_sources | map('regex_replace', '^', '--inventory=') | list }}"
+
+# The service and its trial run alike. pip may have put ansible-playbook into another folder than Python.
+__pki_timer_script: "{{ ansible_playbook_python | dirname }}/ansible-playbook"
+__pki_timer_program: "{{ [__pki_timer_script] if __pki_timer_script is file else [ansible_playbook_python, '-m', 'ansible', 'playbook'] }}"
+__pki_timer_directory: "{{ '.' | realpath }}"
+__pki_timer_environment: "{{ __pki_timer_settings | dict2items | selectattr('value') | items2dict }}"
+__pki_timer_settings:
+  ANSIBLE_COLLECTIONS_PATH: "{{ lookup('ansible.builtin.config', 'COLLECTIONS_PATHS') | join(':') }}"
+  ANSIBLE_CONFIG: "{{ ansible_config_file | default('', true) }}"
+  ANSIBLE_DISPLAY_SKIPPED_HOSTS: "false"
+  ANSIBLE_NOCOLOR: "1"
+  # Ansible refuses to start without UTF-8.
+  LANG: C.UTF-8
+  # For rclone, and for what SSH, a vault script or an external signer call.
+  PATH: "{{ lookup('ansible.builtin.env', 'PATH') | split(':') | select('abs') | unique(case_sensitive=true) | join(':') }}"
+
+__pki_timer_trial:
+  - --check
+  - "--extra-vars={{ {'__pki_timer_needs': __pki_timer_has | reject('in', __pki_timer.can_do_without | default([])) | list} | to_json }}"
+  - quorate.kubernetes.stages.timer_check
+
+# Without one of these, a backup would succeed and save less.
+__pki_timer_has: "{{ (['pki_archive_passphrase'] if __pki_timer_passphrase | bool else []) + (['cluster_remote'] if cluster_topology.remote else []) }}"
+__pki_timer_passphrase: >-
+  {{ hostvars[cluster_topology.masters[0]].pki_archive_passphrase | default(hostvars[cluster_topology.masters[0]].pki_passphrase)
+  | default(pki_archive_passphrase) | length > 0 }}

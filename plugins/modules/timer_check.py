@@ -1,0 +1,120 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: timer_check
+short_description: Run a command as systemd would run it for a timer
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - The command gets no terminal, no input, and only the environment of a service. The module fails if the command does.
+  - The command has to change nothing, because it also runs in check mode.
+extends_documentation_fragment:
+  - quorate.kubernetes._attributes
+  - quorate.kubernetes._internal
+options:
+  command:
+    description:
+      - The program and its arguments.
+    type: list
+    elements: str
+    required: true
+  directory:
+    description:
+      - Working directory of the service.
+    type: path
+    required: true
+  remedy:
+    description:
+      - What the error tells the user to do.
+    type: str
+    required: true
+  user:
+    description:
+      - User of the service, by name or number. Another one than that of the task needs root.
+    type: str
+    required: true
+  variables:
+    description:
+      - The environment variables that the unit sets.
+    type: dict
+    default: {}
+"""
+
+EXAMPLES = r"""
+- name: Check that the user of the timer can read the inventory
+  quorate.kubernetes.timer_check:
+    command: [/usr/bin/ansible-inventory, --inventory=hosts.yml, --graph]
+    directory: /srv/cluster
+    user: operator
+    remedy: Give that user access to /srv/cluster.
+"""
+
+RETURN = r"""
+user:
+  description: The user for whom the command has worked.
+  returned: success
+  type: str
+"""
+
+import os
+import pwd
+import subprocess
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
+
+ARGUMENT_SPEC: dict[str, Any] = {
+    "command": {"type": "list", "elements": "str", "required": True},
+    "directory": {"type": "path", "required": True},
+    "remedy": {"type": "str", "required": True},
+    "user": {"type": "str", "required": True},
+    "variables": {"type": "dict", "default": {}},
+}
+
+SECONDS = 600
+SHOWN_CHARACTERS = 2000
+
+
+def problem(params: dict[str, Any]) -> str:
+    """Why the command fails. Empty if it does not."""
+    try:
+        user = pwd.getpwuid(int(params["user"])) if params["user"].isdigit() else pwd.getpwnam(params["user"])
+    except KeyError:
+        return f"There is no user {params['user']}."
+    login = {"HOME": user.pw_dir, "LOGNAME": user.pw_name, "SHELL": user.pw_shell, "USER": user.pw_name}
+    other: dict[str, Any] = {"user": user.pw_uid, "group": user.pw_gid, "extra_groups": os.getgrouplist(user.pw_name, user.pw_gid)}
+    try:
+        done = subprocess.run(
+            params["command"],
+            cwd=params["directory"],
+            env={**login, **params["variables"]},
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            # Without a terminal, so that nothing can ask for a password.
+            start_new_session=True,
+            umask=0o077,
+            timeout=SECONDS,
+            check=False,
+            **({} if user.pw_uid == os.geteuid() else other),
+        )
+    except (OSError, subprocess.TimeoutExpired) as error:
+        return f"It cannot run as {user.pw_name}: {error}."
+    output = done.stdout.decode("utf-8", "replace").partition("PLAY RECAP")[0].strip()[-SHOWN_CHARACTERS:]
+    return f"A trial as {user.pw_name}, with the environment of the service, has ended like this:\n\n{output}\n" if done.returncode else ""
+
+
+def main() -> None:
+    module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
+    if found := problem(module.params):
+        module.fail_json(msg=f"The timer was not installed, because it would fail. {found}\n{module.params['remedy']}")
+    module.exit_json(changed=False, user=module.params["user"])
+
+
+if __name__ == "__main__":
+    main()
