@@ -149,9 +149,9 @@ def moment(time: str | None) -> str:
 
 
 def last_drill(report: Mapping[str, Any]) -> str:
-    """New hosts have no record of the drills before a restore. So this never says that there was none."""
+    """New hosts have no record of the drills before a restore, and a run may be unable to read it. So this never says that there was none."""
     drill = report["last_passed_drill"]
-    return f"{moment(drill['time'])}, with {drill['snapshot']}" if drill else "none is recorded; the playbook drill tests the latest backup"
+    return f"{moment(drill['time'])}, with {drill['snapshot']}" if drill else "none is known; the playbook drill tests the latest backup"
 
 
 def healthy_categories(report: Mapping[str, Any]) -> str:

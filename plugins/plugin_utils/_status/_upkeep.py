@@ -112,7 +112,7 @@ def _backups(facts: Facts) -> Iterator[Finding]:
 
 
 def _drill(facts: Facts) -> Iterator[Finding]:
-    """A cluster without any drill has no finding. The report says that none is recorded."""
+    """A cluster without any drill has no finding. The report says that none is known."""
     drill, age = facts.drill, facts.now - facts.drill.time
     if drill.begun > drill.time:
         yield Finding(WARNING, BACKUPS, "the last drill has failed, or has not ended", playbook(facts, "drill"), since=drill.begun)

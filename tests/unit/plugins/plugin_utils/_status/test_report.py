@@ -58,7 +58,7 @@ def test_problems_come_with_commands() -> None:
         "‼ certificates  w4: the certificate of kubelet expires in 21 days",
         "                try: ansible-playbook -i inventory quorate.kubernetes.renew_certificates",
         "√ network, DNS, load balancers, keys, backups, versions, hosts, inventory",
-        "  Last passed drill: none is recorded; the playbook drill tests the latest backup",
+        "  Last passed drill: none is known; the playbook drill tests the latest backup",
     ]
 
 
