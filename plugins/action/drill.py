@@ -28,10 +28,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._drill._proof i
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import newest_snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import count
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_backups.ARGUMENT_SPEC,
     "etcd": {"type": "dict", "default": {}},
+    "own_encryption": {"type": "bool", "default": False},
     "snapshot": {"type": "str", "default": _backups.LATEST},
 }
 
@@ -55,21 +57,24 @@ class ActionModule(_host_action.HostAction):
             with tempfile.TemporaryDirectory(dir=_ansible.setting("DEFAULT_LOCAL_TMP")) as scratch:
                 path, source = find_snapshot(backups, arguments["snapshot"], scratch=Path(scratch))
                 result.update(snapshot=path.name, source=source)
-                result.update(self._drill(path, source=source, backups=backups, options=arguments["etcd"], task_vars=task_vars))
+                result.update(self._drill(path, source=source, backups=backups, arguments=arguments, task_vars=task_vars))
         except (DrillError, _snapshot.SnapshotError, _authority.AuthorityError, _client.RemoteError, OSError) as error:
             which = f" of {result['snapshot']} from {result['source']}" if "snapshot" in result else ""
             return {**result, "failed": True, "msg": f"The drill{which} has failed. {error}"}
         return result
 
     def _drill(
-        self, path: Path, *, source: str, backups: _backups.Backups, options: Mapping[str, Any], task_vars: dict[str, Any]
+        self, path: Path, *, source: str, backups: _backups.Backups, arguments: Mapping[str, Any], task_vars: dict[str, Any]
     ) -> dict[str, Any]:
         file, host = _snapshots.facts(path), str(self._task.delegate_to or task_vars["inventory_hostname"])
         if file["problem"]:
             # A download is gone by the time somebody reads this.
             raise DrillError(file["problem"].replace(str(path), path.name))
         content, current = _proof.content_of(path), _authority.AuthorityStore(backups.pki_directory)
-        keys = _proof.keys_for(content, archives(backups), current=current, passphrase=backups.pki_passphrase)
+        keys = _proof.keys_for(
+            content, archives(backups), current=current, passphrase=backups.pki_passphrase, own_encryption=arguments["own_encryption"]
+        )
+        options = arguments["etcd"]
         prepared = self._call(options, task_vars, state="prepared", size=file["size"])
         age = _proof.age(time.time() - (newest_snapshot([path.name]) or path.stat().st_mtime))
         snapshot = f"The snapshot {path.name} from {source} is {age} old."
@@ -82,10 +87,10 @@ class ActionModule(_host_action.HostAction):
             self._display.display(f"Restoring it into a throwaway etcd on {host}")
             answer = self._call(options, task_vars, state="drilled", sha256=file["sha256"], names=list(content.digests))
             _proof.check_answer(content, answer, host=host)
-            lines = ["The drill has passed.", snapshot, f"A throwaway etcd on {host} has served its {content.objects} objects."]
+            lines = ["The drill has passed.", snapshot, f"A throwaway etcd on {host} has served its {count(content.objects, 'object')}."]
         return {
             **{name: prepared[name] for name in ("changed", "diff") if name in prepared},
-            **({"warnings": warnings} if (warnings := _proof.unproved(content)) else {}),
+            **({"warnings": warnings} if (warnings := _proof.unproved(keys)) else {}),
             "objects": content.objects,
             "statement": [*lines, *_proof.statement(content, keys)],
         }

@@ -43,6 +43,11 @@ options:
       - Further options of M(quorate.kubernetes.etcd_drill), such as C(timeout).
     type: dict
     default: {}
+  own_encryption:
+    description:
+      - Whether the API servers have an encryption configuration of the user. A key that no archive has is then only a warning.
+    type: bool
+    default: false
   pki_directory:
     description:
       - Directory of the CAs on the control node. The archive has to have the same CAs. No key is taken from here.

@@ -50,11 +50,19 @@ class Content:
 
 @dataclasses.dataclass(frozen=True)
 class Keys:
-    """The newest archive, the CAs in it, and the archive in which each key of the snapshot was found."""
+    """What the archives have.
+
+    Attributes:
+        archive: the newest one.
+        authorities: the CAs in it.
+        places: the archive that has each key of the snapshot, by the name of the key.
+        foreign: the keys of an encryption configuration of the user, which no archive has.
+    """
 
     archive: str
     authorities: Sequence[str]
     places: Mapping[str, str]
+    foreign: Sequence[_snapshot.Need]
 
 
 def content_of(path: Path) -> Content:
@@ -75,8 +83,18 @@ def content_of(path: Path) -> Content:
     return Content(objects=objects, secrets=resources[SECRETS], needs=needs, digests=digests)
 
 
-def keys_for(content: Content, archives: Iterable[_keys.Place], *, current: _authority.AuthorityStore, passphrase: str) -> Keys:
-    """Check the newest archive, and decrypt a value with each key. C(passphrase) is that of the keys in an archive."""
+def keys_for(
+    content: Content, archives: Iterable[_keys.Place], *, current: _authority.AuthorityStore, passphrase: str, own_encryption: bool
+) -> Keys:
+    """Check the newest archive, and decrypt a value with each key.
+
+    Args:
+        content: of the snapshot.
+        archives: the newest first.
+        current: the folder pki. No key is taken from it.
+        passphrase: of the keys in an archive.
+        own_encryption: whether the API servers have an encryption configuration of the user.
+    """
     older = iter(archives)
     if (newest := next(older, None)) is None:
         raise DrillError(
@@ -92,10 +110,10 @@ def keys_for(content: Content, archives: Iterable[_keys.Place], *, current: _aut
     if problems := _authorities.problems(files, current=current, passphrase=passphrase):
         raise DrillError(f"A restore cannot use the archive {newest.name}. {' '.join(problems)} Run backup.")
     search = _keys.find(content.needs, itertools.chain([_keys.Place(newest.name, lambda: files)], older), passphrases=[passphrase])
-    if missing := [one_line(need.name) for need in search.missing if need.provider == _encryption.SECRETBOX]:
+    if missing := [one_line(need.name) for need in search.missing if need.provider == _encryption.SECRETBOX and not own_encryption]:
         what = f"No archive has the key {', '.join(missing)}, which encrypts values in the snapshot."
         raise DrillError(" ".join([what, *search.problems, "Run backup, which saves a snapshot with its keys."]))
-    return Keys(archive=newest.name, authorities=_authorities.authorities(current), places=search.places)
+    return Keys(archive=newest.name, authorities=_authorities.authorities(current), places=search.places, foreign=search.missing)
 
 
 def check_answer(content: Content, answer: Mapping[str, Any], *, host: str) -> None:
@@ -109,28 +127,26 @@ def check_answer(content: Content, answer: Mapping[str, Any], *, host: str) -> N
     raise DrillError(f"The throwaway etcd on {host} {what}. Try another member with --limit. If it fails too, run backup.")
 
 
-def unproved(content: Content) -> list[str]:
-    """A sentence for each key of an encryption configuration of the user."""
+def unproved(keys: Keys) -> list[str]:
     return [
         f"Not proved: the key {one_line(need.name)} of the provider {need.provider} is in no archive. Keep and test a copy of it yourself."
-        for need in content.needs
-        if need.provider != _encryption.SECRETBOX
+        for need in keys.foreign
     ]
 
 
 def statement(content: Content, keys: Keys) -> list[str]:
-    """What the control node has found out about the keys."""
+    """What was decrypted, and what the newest archive has."""
     lines = [
         f"The key {one_line(need.name)} from {keys.places[need.name]} decrypts {'a Secret' if SECRETS in need.resources else 'an object'}."
         for need in content.needs
-        if need.provider == _encryption.SECRETBOX
+        if need not in keys.foreign
     ]
     if not content.secrets:
         lines.append("The snapshot has no Secret, so none was decrypted.")
     elif plain := content.secrets - sum(need.resources.get(SECRETS, 0) for need in content.needs):
         lines.append(f"Secrets that are not encrypted, and need no key: {plain} of {content.secrets}.")
     archive = f"{keys.archive} has the CAs {', '.join(keys.authorities)}, the service account signing key and the encryption keys."
-    return [*lines, *unproved(content), archive]
+    return [*lines, *unproved(keys), archive]
 
 
 def age(seconds: float) -> str:

@@ -108,7 +108,7 @@ def _backups(facts: Facts) -> Iterator[Finding]:
         yield Finding(WARNING, BACKUPS, f"{what}; the snapshots on the members are lost with them", playbook(facts, "backup"))
     if facts.backup and not facts.backup_has_keys:
         what = "the last backup has no CAs and keys, so nobody could read its Secrets"
-        yield Finding(WARNING, BACKUPS, what, f"Set pki_archive_passphrase, then: {playbook(facts, 'backup')}")
+        yield Finding(WARNING, BACKUPS, what, f"With pki_archive_passphrase set: {playbook(facts, 'backup')}")
 
 
 def _drill(facts: Facts) -> Iterator[Finding]:

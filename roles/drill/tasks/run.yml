@@ -18,6 +18,8 @@
     archive_directory: "{{ pki_archive_directory | default(cluster_topology.directory ~ '/snapshots') }}"
     archive_passphrase: "{{ pki_archive_passphrase | default(pki_passphrase) | default('') }}"
     etcd: {timeout: "{{ drill_timeout }}"}
+    own_encryption: >-
+      {{ 'encryption-provider-config' in hostvars[cluster_topology.masters[0]].masters_api_server_flags | default({}) | quorate.kubernetes.as_mapping }}
     pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
     pki_passphrase: "{{ pki_passphrase | default('') }}"
     remote_settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"
@@ -31,5 +33,4 @@
   quorate.kubernetes.cluster_records:
     drill: passed
     drill_snapshot: "{{ __drill_result.snapshot }}"
-  # As above.
   when: drill_snapshot == 'latest'

@@ -33,10 +33,10 @@ def files(pki):
 
 @pytest.fixture
 def prove(pki, tmp_path):
-    def run(values, *archives):
+    def run(values, *archives, own_encryption=False):
         content = _proof.content_of(snapshots.write(tmp_path / "snapshot.db", {**NAMESPACE, **values}))
         places = [_keys.Place(f"archive-{number}", one.copy) for number, one in enumerate(archives)]
-        return _proof.statement(content, _proof.keys_for(content, places, current=pki, passphrase=""))
+        return _proof.statement(content, _proof.keys_for(content, places, current=pki, passphrase="", own_encryption=own_encryption))
 
     return run
 
@@ -61,6 +61,11 @@ def test_each_key_is_found_in_the_newest_archive_that_has_it(pki, files, prove):
 def test_no_decryption_is_claimed_without_one(files, prove, values, words):
     [line, _archive_line] = prove(values, files)
     assert words in line
+
+
+def test_key_of_a_configuration_of_the_user_is_named_as_not_proved(files, prove):
+    [line, _archive_line] = prove({SECRET: snapshots.encrypted(b"a", FORMER)}, files, own_encryption=True)
+    assert line.startswith(f"Not proved: the key {FORMER['name']}")
 
 
 def test_keys_in_pki_do_not_count(pki, files, prove):
