@@ -53,6 +53,9 @@ action_groups:
     - remote_snapshot
     - remote_state
     - removal_plan
+    - restore_source
+    - restored_dns
+    - restored_nodes
     - rollout
     - rotation
     - run_check

@@ -5,6 +5,7 @@
 # If etcd still has its quorum, repair the cluster with remove and site instead. That loses nothing.
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
+  vars: {__cluster_restores: true}
 
 - name: Query the status of etcd
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.etcd') }}"
@@ -100,6 +101,7 @@
       vars:
         # Imported roles share their defaults in a play, so the default of the role restore applies here.
         etcd_restore_path: "{{ restore_path }}"
+        __etcd_minimum_revision: "{{ __restore_source.minimum_revision }}"
 
     - name: Delete the copy of the snapshot
       ansible.builtin.import_role:
@@ -135,13 +137,47 @@
 
 - name: Change the nodes
   import_playbook: stages/nodes.yml
-  # The snapshot has Nodes of pools whose machines may be gone.
+  # The snapshot has Nodes of pools whose machines may be gone. The next play finds out.
   vars: {__pools_publishes_only: true}
   when: not ansible_check_mode  # it needs the restored state
+
+- name: Wait for the other Nodes of the snapshot
+  # Check mode lacks the restored state.
+  hosts: "{{ [] if ansible_check_mode else lookup('quorate.kubernetes.plan', 'cluster.masters')[:1] }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Wait until each follows the restored API, or is NotReady
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.restore
+        tasks_from: await_nodes
+
+- name: Update the machines of pools that have survived
+  hosts: "{{ [] if ansible_check_mode else lookup('quorate.kubernetes.plan', 'survey.pool_master') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Update the nodes of the pools
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.pools
+        tasks_from: update
 
 - name: Finish the cluster
   import_playbook: stages/finish.yml
   when: not ansible_check_mode  # it needs the restored state
+
+- name: Wait until DNS follows the restored API
+  hosts: "{{ [] if ansible_check_mode else lookup('quorate.kubernetes.plan', 'cluster.masters')[:1] }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Ask each DNS server for a new Service
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.addons
+        tasks_from: await_restored_dns
 
 - name: Check that the run has done its plan
   import_playbook: stages/verify.yml

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _protobuf, _snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _objects, _protobuf, _snapshot
 
 EMPTY_BUCKETS = (b"alarm", b"auth", b"authRoles", b"authUsers", b"cluster", b"lease", b"members", b"members_removed", b"meta")
 
@@ -14,6 +14,14 @@ EMPTY_BUCKETS = (b"alarm", b"auth", b"authRoles", b"authUsers", b"cluster", b"le
 def encrypted(plain: bytes, key: Mapping[str, Any]) -> bytes:
     """A value as an API server stores it. The key is an entry of keys.json, or of the EncryptionConfiguration: it has a name and a secret."""
     return _encryption.encrypt(plain, _encryption.Key.of(key))
+
+
+def stored_object(data: Mapping[str, str], *, kind: str = "", immutable: bool = False) -> bytes:
+    """A ConfigMap, or a Secret of a type, as an API server encodes it. It has no metadata."""
+    entries = [(2, _protobuf.message_of([(1, name.encode()), (2, value.encode())])) for name, value in data.items()]
+    return _objects.PREFIX + _protobuf.message_of(
+        [(1, b""), (2, _protobuf.message_of([*entries, (3, kind.encode()), (5, int(immutable))]))]
+    )
 
 
 def write(path: Path, writes: Mapping[str, bytes] | Iterable[tuple[str, bytes | None]]) -> Path:

@@ -63,6 +63,11 @@ options:
       - Only files that are named after a time in UTC are deleted, such as C(20261121T120000Z.db). V(0) keeps all.
     type: int
     default: 0
+  minimum_revision:
+    description:
+      - With O(state=restored), the revision is increased by a billion, and at least to this one. It must be the same on all members.
+    type: int
+    default: 0
   name:
     description:
       - Name of the member on this host. Needed with O(state=restored).
@@ -174,6 +179,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "group": {"type": "str", "default": "etcd"},
     "initial_cluster": {"type": "str"},
     "keep": {"type": "int", "default": 0},
+    "minimum_revision": {"type": "int", "default": 0},
     "name": {"type": "str"},
     "owner": {"type": "str", "default": "etcd"},
     "path": {"type": "path", "required": True},
@@ -305,11 +311,12 @@ class EtcdSnapshot:
         self.refuse_without_room()
         # An interrupted restore leaves only a copy of the snapshot here.
         shutil.rmtree(new, ignore_errors=True)
-        arguments = _snapshot_plan.restore_arguments(wanted, path=self.path, target=new)
+        saved = self._info(self.path)
+        arguments = _snapshot_plan.restore_arguments(wanted, path=self.path, target=new, bump=params["minimum_revision"] - saved.revision)
         done = _host.run([params["etcdutl"], *arguments], timeout=params["timeout"], check=False)
         if done.code != 0:
             raise _snapshot_plan.SnapshotError(f"Restoring {self.path} failed: {_model.cause_of(done.err)}. The former data is untouched.")
-        _snapshot_plan.check_restored(self._info(os.path.join(new, "member", "snap", "db")), self._info(self.path))
+        _snapshot_plan.check_restored(self._info(os.path.join(new, "member", "snap", "db")), saved)
         # The record is renamed together with the data, so that one never exists without the other.
         _files.write_json(os.path.join(new, "member", RECORD), wanted)
         self._set_owner(new)

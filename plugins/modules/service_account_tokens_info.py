@@ -62,15 +62,13 @@ executions:
 """
 
 import base64
-import json
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _tokens
 
-TOKEN_TYPE = "kubernetes.io/service-account-token"
 LONGEST = "service-account-max-token-expiration"
 EXTENDED = "service-account-extend-token-expiration"
 EXTENDED_SECONDS = 365 * 86400.0
@@ -100,21 +98,12 @@ def longest(flags: Mapping[str, Any], pods: Iterable[Mapping[str, Any]]) -> floa
     return max(limit or max(requested(pods), default=0.0), extended)
 
 
-def key_id(token: str) -> str:
-    """ID of the key that signed a token. Empty if it cannot be read."""
-    header = token.partition(".")[0]
-    try:
-        return str(json.loads(base64.urlsafe_b64decode(header + "=" * (-len(header) % 4))).get("kid", ""))
-    except (ValueError, AttributeError):
-        return ""
-
-
 def of_other_keys(secrets: Iterable[Mapping[str, Any]], current: str) -> list[str]:
     """Secrets with a token that another key signed. Those without a token get one from the current key."""
     found = []
     for secret in secrets:
         token = base64.b64decode((secret.get("data") or {}).get("token") or "").decode("ascii", "replace")
-        if token and key_id(token) != current:
+        if token and _tokens.key_id(token) != current:
             found.append(f"{secret['metadata']['namespace']}/{secret['metadata']['name']}")
     return sorted(found)
 
@@ -129,7 +118,7 @@ def main() -> None:
     with module.failing_on(_client.KubernetesError):
         client = _client.client_of(module.params)
         seconds = longest(module.params["api_server_flags"], client.collection(_client.PODS.path()))
-        secrets = client.collection(_client.SECRETS.path(), query=_client.with_field("type", TOKEN_TYPE))
+        secrets = client.collection(_client.SECRETS.path(), query=_client.with_field("type", _tokens.SECRET_TYPE))
     module.exit_json(changed=False, seconds=seconds, secrets=of_other_keys(secrets, module.params["key_id"]))
 
 

@@ -21,6 +21,8 @@ PAGE_BYTES = 512
 
 # Revisions to skip in a restore, so that every new revision is higher than any that a client has seen. Clients then notice the restore, and list again.
 BUMP_REVISION = 1_000_000_000
+# More than etcd can write.
+REVISIONS_A_SECOND = 100_000
 
 # Free space that a restore needs besides the size of the snapshot, also for the first writes after it.
 SPARE_BYTES = 256 << 20
@@ -135,8 +137,13 @@ def is_restored(record: Optional[Mapping[str, Any]], wanted: Mapping[str, Any]) 
     return record is not None and all(record.get(name) == value for name, value in wanted.items())
 
 
-def restore_arguments(wanted: Mapping[str, Any], *, path: str, target: str) -> Sequence[str]:
-    """Arguments of etcdutl that restore the data of one member."""
+def revision_at(seconds: float) -> int:
+    """The least revision after a restore at this time. Clients may have seen those that followed an earlier restore, which no snapshot shows."""
+    return int(seconds) * REVISIONS_A_SECOND
+
+
+def restore_arguments(wanted: Mapping[str, Any], *, path: str, target: str, bump: int = 0) -> Sequence[str]:
+    """Arguments of etcdutl that restore the data of one member. They skip at least C(bump) revisions."""
     return [
         "snapshot",
         "restore",
@@ -146,7 +153,7 @@ def restore_arguments(wanted: Mapping[str, Any], *, path: str, target: str) -> S
         f"--initial-cluster-token={wanted['token']}",
         f"--initial-advertise-peer-urls={wanted['peer_urls']}",
         f"--data-dir={target}",
-        f"--bump-revision={BUMP_REVISION}",
+        f"--bump-revision={max(bump, BUMP_REVISION)}",
         "--mark-compacted",
     ]
 

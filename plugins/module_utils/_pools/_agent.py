@@ -72,8 +72,10 @@ class Agent:
         if self._state.get("uid", node["metadata"]["uid"]) != node["metadata"]["uid"]:
             _host.say("The new Node has another subnet for pods. Ending the old pods.")
             _machine.reset(pods_only=True)
+            _machine.restart_api_clients()
             self._remember(revision="")
         self._remember(uid=node["metadata"]["uid"])
+        self._follow_restore(client, node)
         applied = self._state.get("revision", "")
         released_at = int(_model.label(node, _model.RELEASED_AT) or 0)
         if not applied or (release not in ("", applied) and released_at > self._state.get("released_at", 0)):
@@ -93,6 +95,14 @@ class Agent:
         if any(_model.annotation(node, key) != value for key, value in report.items()):
             self._report(client, report)
         self._wait(client, node)
+
+    def _follow_restore(self, client: _client.Client, node: _model.Node) -> None:
+        restored_at = _model.label(node, _model.RESTORED_AT)
+        if restored_at != _model.annotation(node, _model.REFRESHED):
+            # First, so that a report that keeps failing does not restart them again and again.
+            self._report(client, {_model.REFRESHED: restored_at})
+            _host.say("etcd was restored. Restarting the components that have cached its former state.")
+            _machine.restart_api_clients()
 
     def _wait(self, client: _client.Client, node: _model.Node) -> None:
         query = _client.with_field("metadata.name", self._state["name"])

@@ -21,7 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _apply, _observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _network, _platform, _system
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _network, _platform, _system, _units
 from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _host_reset, _reset_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _credentials, _model, _request
 
@@ -140,6 +140,13 @@ def start_components(definition: Definition, claim: _request.Claim) -> None:
             outcome = "It runs again as before. " * error.rolled_back
             raise _host.HostError(f"{error.component} did not become ready: {error.cause}. {outcome}Read its journal.") from error
         digests.save()
+
+
+def restart_api_clients() -> None:
+    """Begin to restart the running components that watch the API. They may not become ready before a revision tells them the new masters."""
+    installed = _observe.read_records()
+    if units := [f"{one.name}.service" for one in _component_table.components() if one.identity and one.name in installed]:
+        _units.systemctl("try-restart", "--no-block", *units)
 
 
 def reset(*, pods_only: bool) -> None:

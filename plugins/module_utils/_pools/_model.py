@@ -30,10 +30,14 @@ RELEASE = "node-restriction.kubernetes.io/quorate-release"
 RELEASED_AT = "node-restriction.kubernetes.io/quorate-released-at"
 """Milliseconds since the epoch. An agent follows each release once, and no earlier one, which a restore of etcd would bring back."""
 LEAVE = "leave"
+RESTORED_AT = "node-restriction.kubernetes.io/quorate-restored-at"
+"""Seconds since the epoch. After each restore of etcd, an agent restarts the components that have cached the former state."""
 
 # Annotations in which an agent reports about its own Node.
 REVISION = "quorate.io/revision"
 PROBLEM = "quorate.io/problem"
+REFRESHED = "quorate.io/refreshed"
+"""The last C(RESTORED_AT) that it has followed."""
 
 # A definition is rendered once for all machines of a pool, with these in place of their own values. YAML quotes a text that starts with @.
 NAME_MARK, ADDRESS_MARK, RESOLVER_MARK = "@NODE_NAME@", "@NODE_ADDRESS@", "@NODE_RESOLVER@"

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _objects
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns, _objects
 
 Object = dict[str, Any]
 
@@ -90,14 +90,8 @@ class Cluster:
 
     def dns_servers(self) -> list[tuple[str, str, int]]:
         """Node, address and UDP port of each ready endpoint of the cluster's DNS."""
-        return [
-            (endpoint.get("nodeName") or endpoint["addresses"][0], endpoint["addresses"][0], port["port"])
-            for one in self._client.collection(DNS_ENDPOINTS, query={"labelSelector": "kubernetes.io/service-name=kube-dns"})
-            for port in one.get("ports") or []
-            if port.get("protocol") == "UDP"
-            for endpoint in one.get("endpoints") or []
-            if (endpoint.get("conditions") or {}).get("ready", True)
-        ]
+        slices = self._client.collection(DNS_ENDPOINTS, query={"labelSelector": "kubernetes.io/service-name=kube-dns"})
+        return [(server.node, server.address, server.port) for server in _dns.servers(slices)]
 
     def tests(self, resource: _client.Resource) -> dict[str, Object]:
         """The namespaces or PriorityClasses of all smoke tests. An object needs both the label and the name, because it will be deleted."""

@@ -9,10 +9,35 @@ import dataclasses
 import os
 import socket
 import struct
+from collections.abc import Iterable, Mapping
+from typing import Any
 
 A, TXT = 1, 16
 SECONDS = 3.0
 CODES = {2: "SERVFAIL", 3: "NXDOMAIN", 5: "REFUSED"}
+
+
+@dataclasses.dataclass(frozen=True)
+class Server:
+    """A ready endpoint of a Service for DNS, with its UDP port. Its address stands for a pod or node that the endpoint does not name."""
+
+    pod: str
+    node: str
+    address: str
+    port: int
+
+
+def servers(slices: Iterable[Mapping[str, Any]]) -> list[Server]:
+    """The servers in the EndpointSlices of a Service."""
+    return [
+        Server((endpoint.get("targetRef") or {}).get("name") or address, endpoint.get("nodeName") or address, address, port["port"])
+        for one in slices
+        for port in one.get("ports") or []
+        if port.get("protocol") == "UDP"
+        for endpoint in one.get("endpoints") or []
+        if (endpoint.get("conditions") or {}).get("ready", True)
+        for address in endpoint["addresses"][:1]
+    ]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -54,6 +79,11 @@ def problem(query: Query) -> str:
         return "an incomplete answer"
     is_expected = answer == query.expected if query.record == A else answer.startswith(query.expected)
     return "" if is_expected else f"the answer {answer[:60]!r} instead of {query.expected!r}"
+
+
+def has_answered(found: str) -> bool:
+    """Whether a result of L(problem) comes from the server, and not from the way to it."""
+    return found in CODES.values() or found.startswith(("DNS error", "the answer"))
 
 
 def _exchange(query: Query, request: bytes) -> bytes:

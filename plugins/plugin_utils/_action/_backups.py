@@ -15,7 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _s
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _remote_state, _snapshots
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _keys, _snapshot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state
 
 LATEST = "latest"
 
@@ -71,12 +71,13 @@ class Backups:
         return max((path for path in Path(self.snapshot_directory).glob("*") if _snapshot_plan.NAME.fullmatch(path.name)), default=None)
 
     def keys(self, needs: Sequence[_snapshot.Need], *, snapshot: Path) -> _keys.Search:
-        """Search pki, then the archives of the control node, also those beside the snapshot, then those of the remote."""
+        """Search pki, then the archives of the control node, also those beside the snapshot and of replaced copies, then those of the remote."""
         return _keys.find(needs, self._places(snapshot), passphrases=[self.pki_passphrase, self.archive_passphrase])
 
     def _places(self, snapshot: Path) -> Iterator[_keys.Place]:
         yield from _keys.in_directory(self.pki_directory)
-        yield from _keys.in_archives([self.archive_directory, str(snapshot.parent)], passphrase=self.archive_passphrase)
+        folders = [self.archive_directory, str(snapshot.parent), os.path.join(self.directory, _state.REPLACED)]
+        yield from _keys.in_archives(folders, passphrase=self.archive_passphrase)
         if self.remote:
             yield from _keys.in_remote(self.remote, passphrase=self.archive_passphrase)
 

@@ -20,7 +20,7 @@ argument_specs:
       restore_snapshot:
         description:
           - Snapshot to restore, a file on the control node. Relative paths start at the folder of the inventory, or at cluster_state_directory.
-          - V(latest) is the newest one in C(cluster_remote).
+          - V(latest) is the newest one in C(cluster_remote), or without a remote the newest one on the control node.
         type: str
         default: ''
       restore_confirmed:
@@ -28,3 +28,15 @@ argument_specs:
           - Confirms that everything written after the snapshot is lost. Set it to the name of the cluster, for one run only, as an extra variable.
         type: str
         default: ''
+      restore_older_keys:
+        description:
+          - Whether to go on with a folder pki or an inventory that is older than the cluster or the snapshot. Set it for one run only, as an extra variable.
+          - CAs, keys and tokens that were dropped since then return. The run says which.
+        type: bool
+        default: false
+      restore_lost_keys:
+        description:
+          - Names of encryption keys that are lost for good, as a list or separated by commas. Set it for one run only, as an extra variable.
+          - The objects that they encrypt are left out of the restored cluster.
+        type: raw
+        default: []

@@ -1,4 +1,11 @@
 ---
+# Only now, because the run may have created keys since it has checked the snapshot.
+- name: Fit the snapshot to the current keys
+  ansible.builtin.import_tasks: read_snapshot.yml
+  vars:
+    __restore_name: "{{ __restore_source.snapshot | default(restore_snapshot) }}"
+    __restore_wanted: prepared
+
 - name: Create the folder
   # Without a mode, so that an existing folder such as /tmp keeps its own.
   quorate.kubernetes.builtin:
@@ -11,7 +18,7 @@
   quorate.kubernetes.builtin:
     module: copy
     arguments:
-      src: "{{ __restore_file }}"
+      src: "{{ __restore_source.path }}"
       dest: "{{ restore_path }}"
       mode: "0600"
 

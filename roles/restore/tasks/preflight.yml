@@ -5,22 +5,11 @@
     fail_msg: "Nothing was changed, because no snapshot is named. {{ __restore_usage }}"
     quiet: true
 
-- name: Fetch the latest snapshot from the remote
-  quorate.kubernetes.remote_snapshot:
-    state: fetched
-    path: "{{ etcd_snapshot_destination | default(cluster_topology.directory ~ '/snapshots', true) }}"
-    remote: "{{ cluster_topology.remote.path }}"
-    settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"
-  # A preview has to verify the snapshot too.
-  check_mode: false
-  when: restore_snapshot == 'latest' and cluster_topology.remote | length > 0
-  register: __restore_fetched
-
-- name: Check the snapshot
-  ansible.builtin.assert:
-    that: __restore_facts.problem | length == 0
-    fail_msg: "Nothing was changed. {{ __restore_facts.problem }} {{ __restore_usage }}"
-    quiet: true
+- name: Verify the snapshot, and find its keys
+  ansible.builtin.import_tasks: read_snapshot.yml
+  vars:
+    __restore_name: "{{ restore_snapshot }}"
+    __restore_wanted: checked
 
 - name: Check that the write-ahead log is with the data
   ansible.builtin.assert:
@@ -43,3 +32,8 @@
     that: restore_confirmed == cluster_topology.name
     fail_msg: "{{ __restore_question }}"
     quiet: true
+
+- name: Report what differs from the snapshot
+  ansible.builtin.debug:
+    msg: "{{ __restore_source.notes }}"
+  when: __restore_source.notes | length > 0

@@ -1,9 +1,17 @@
 ---
-# They cache objects of the old state. Also, kubelet creates its Node object only when it starts, and the snapshot lacks the newest nodes.
+# The masters may have new addresses.
+- name: Update the load balancer
+  ansible.builtin.include_role:
+    name: quorate.kubernetes.load_balancer
+    tasks_from: servers
+  when: "'api-load-balancer' in ansible_facts.host_observation.components"
+
+# They cache objects of the old state, and would read the new one only after up to two minutes. Also, kubelet creates its Node object only when it
+# starts, and the snapshot lacks the newest nodes.
 - name: Restart kubelet and the programs of the network
   quorate.kubernetes.builtin:
     module: systemd_service
     arguments:
       name: "{{ item }}"
       state: restarted
-  loop: "{{ (cluster_topology.network.components + ['kubelet']) | select('in', ansible_facts.host_observation.components) | list }}"
+  loop: "{{ (cluster_topology.network.components + ['kube-proxy', 'kubelet']) | select('in', ansible_facts.host_observation.components) | list }}"

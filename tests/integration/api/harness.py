@@ -110,6 +110,7 @@ class Cluster:
     folder: Path
     server: str
     kubeconfig: Path
+    etcd: str
 
     def kubectl(self, *arguments: str, stdin: str = "", check: bool = True) -> str:
         command = [str(program("kubernetes", "kubectl")), "--kubeconfig", str(self.kubeconfig), *arguments]
@@ -259,7 +260,7 @@ def start_cluster(
     client, peer, port = (_free_port() for _number in range(3))
     server = f"https://127.0.0.1:{port}"
     kubeconfig = _kubeconfig(authority, server, folder / "admin.kubeconfig")
-    running = Cluster(folder, server, kubeconfig)
+    running = Cluster(folder, server, kubeconfig, f"http://127.0.0.1:{client}")
     with contextlib.ExitStack() as stack:
         stack.enter_context(_process(folder, _etcd(folder, client, peer)))
         stack.enter_context(_process(folder, [*_api_server(authority, client, port), *api_flags]))

@@ -1,0 +1,137 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: restore_source
+short_description: Check that a snapshot of etcd can be restored, and fit it to the current keys
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - Verifies a snapshot on the control node, and finds the keys that decrypt its values, in O(pki_directory), in archives and on the remote.
+  - Fails if a key is missing, or if the CAs, keys or tokens of the control node are older than those of the snapshot. No host is contacted.
+  - The snapshot itself is never changed.
+extends_documentation_fragment:
+  - quorate.kubernetes._attributes
+  - quorate.kubernetes._attributes.action
+  - quorate.kubernetes._internal
+attributes:
+  check_mode:
+    support: full
+    details:
+      - The latest snapshot is fetched also in check mode, because it has to be verified.
+options:
+  api_server_flags:
+    description:
+      - The flags that the user gives the API servers. Keys that these flags name are not those of O(pki_directory).
+    type: dict
+    default: {}
+  archive_directory:
+    description:
+      - Folder of the archives of O(pki_directory). Those beside the snapshot are searched too.
+    type: path
+    required: true
+  archive_passphrase:
+    description:
+      - Opens these archives, and those of the remote.
+    type: str
+    default: ""
+  encrypted_resources:
+    description:
+      - The resources that the API servers encrypt.
+    type: list
+    elements: str
+    default: [secrets]
+  lost_keys:
+    description:
+      - Names of keys whose values are left out if nothing decrypts them.
+    type: list
+    elements: str
+    default: []
+  older_keys:
+    description:
+      - Whether the CAs, keys or tokens of the control node may be older than those of the snapshot.
+    type: bool
+    default: false
+  pki_directory:
+    description:
+      - Directory of the authorities on the control node.
+    type: path
+    required: true
+  pki_passphrase:
+    description:
+      - Decrypts its keys if they are encrypted.
+    type: str
+    default: ""
+  remote_settings:
+    description:
+      - The options of a backend of rclone, as in C(cluster_remote_settings).
+    type: dict
+    default: {}
+  snapshot:
+    description:
+      - Path of the snapshot, which may be relative to the folder of the cluster.
+      - V(latest) is the newest one of the remote, or without a remote the newest one in O(snapshot_directory).
+    type: str
+    required: true
+  snapshot_directory:
+    description:
+      - Folder of the snapshots on the control node.
+    type: path
+    required: true
+  state:
+    description:
+      - V(checked) only checks.
+      - V(prepared) also writes a temporary copy, if the snapshot does not fit. Its values are encrypted with the current key, and it lacks the CAs and
+        tokens that were dropped.
+    type: str
+    choices: [checked, prepared]
+    default: checked
+"""
+
+EXAMPLES = r"""
+- name: Prepare the latest snapshot
+  quorate.kubernetes.restore_source:
+    snapshot: latest
+    state: prepared
+    snapshot_directory: /srv/inventory/snapshots
+    archive_directory: /srv/inventory/snapshots
+    pki_directory: /srv/inventory/pki
+  run_once: true
+  register: source
+"""
+
+RETURN = r"""
+snapshot:
+  description: Path of the snapshot.
+  returned: success
+  type: str
+size:
+  description: Its size in bytes.
+  returned: success
+  type: int
+sha256:
+  description: Its digest.
+  returned: success
+  type: str
+modified:
+  description: When it was written, in UTC.
+  returned: success
+  type: str
+path:
+  description: The file to restore. It is the snapshot, or its copy, which is deleted at the end of the run.
+  returned: success
+  type: str
+notes:
+  description: What differs between the snapshot and the restored cluster, in sentences.
+  returned: success
+  type: list
+  elements: str
+minimum_revision:
+  description: For M(quorate.kubernetes.etcd_snapshot). It is higher than the revisions that have followed any earlier restore.
+  returned: success
+  type: int
+"""

@@ -1,0 +1,156 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: restored_nodes
+short_description: Wait until the Nodes of a restored snapshot follow the API, or are NotReady
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - A Node is Ready in a snapshot, also if its machine is gone by now. If it has survived, its components still have the former state.
+  - Sets a label that lets the agent of each node of a pool restart them. Waits until each Node has done that, or is NotReady.
+  - After two minutes, components have read the restored state by themselves, so the wait ends.
+  - Then deletes the pods that Deployments of C(kube-system) have on Nodes that are NotReady, so that add-ons start elsewhere.
+extends_documentation_fragment:
+  - quorate.kubernetes._attributes
+  - quorate.kubernetes._attributes.action
+  - quorate.kubernetes._api
+  - quorate.kubernetes._internal
+attributes:
+  check_mode: {support: full}
+  diff_mode: {support: full}
+  idempotent:
+    support: partial
+    details:
+      - Each task stands for another restore, so the agents restart the components again.
+options:
+  restarted:
+    description: Names of the nodes whose components the run has restarted. They are left alone.
+    type: list
+    elements: str
+    required: true
+  since:
+    description: When the wait has begun, in seconds since the epoch. The action plugin sets it.
+    type: int
+    default: 0
+  wait_timeout:
+    description: Seconds to wait at most.
+    type: int
+    default: 150
+"""
+
+EXAMPLES = r"""
+- name: Wait for the nodes of pools
+  quorate.kubernetes.restored_nodes:
+    restarted: [m1, m2, m3]
+"""
+
+RETURN = r"""
+waiting:
+  description: What is still missing.
+  returned: success
+  type: list
+  elements: str
+executions:
+  description: How many times the host was contacted.
+  returned: always
+  type: int
+"""
+
+import time
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _node_plan, _restored_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+
+ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
+    **_client.API_OPTIONS,
+    "restarted": {"type": "list", "elements": "str", "required": True},
+    "since": {"type": "int", "default": 0},
+    "wait_timeout": {"type": "int", "default": 150},
+}
+
+POLL_SECONDS = 2.0
+NAMESPACE = "kube-system"
+
+
+class RestoredNodes:
+    """The Nodes that the run has not restarted."""
+
+    def __init__(self, client: _client.Client, parameters: Mapping[str, Any], *, apply: bool) -> None:
+        self._client = client
+        self._restarted = set(parameters["restarted"])
+        self._since = int(parameters["since"])
+        self._apply = apply
+        self.words: list[str] = []
+
+    def tell_agents(self) -> None:
+        for name, node in self._nodes().items():
+            if _model.label(node, _model.POOL) and _model.label(node, _model.RESTORED_AT) != str(self._since):
+                self.words.append(f"tell the agent of {name} about the restore")
+                self._label(name)
+
+    def wait(self, seconds: float) -> list[str]:
+        """The nodes that may still have the former state when the time is over."""
+        end = time.monotonic() + seconds
+        while True:
+            nodes = self._nodes().items() if time.time() < self._since + _restored_plan.CATCH_UP_SECONDS else ()
+            pending = [
+                name
+                for name, node in nodes
+                if _restored_plan.is_ready(node) and _model.annotation(node, _model.REFRESHED) != str(self._since)
+            ]
+            if not pending or time.monotonic() >= end:
+                return pending
+            time.sleep(POLL_SECONDS)
+
+    def evict(self) -> list[str]:
+        """Delete the pods of add-ons on the nodes that are NotReady. Returns these nodes."""
+        gone = [name for name, node in self._nodes().items() if not _restored_plan.is_ready(node)]
+        pods = self._client.collection(_client.PODS.path(namespace=NAMESPACE)) if gone else []
+        for about in (pod["metadata"] for pod in _restored_plan.stranded(pods, nodes=gone)):
+            self.words.append(f"delete the pod {NAMESPACE}/{about['name']}")
+            if self._apply:
+                self._client.delete(_client.PODS.path(name=about["name"], namespace=NAMESPACE), uid=about["uid"])
+        return gone
+
+    def _nodes(self) -> dict[str, _model.Node]:
+        nodes = self._client.collection(_client.NODES.path())
+        return {node["metadata"]["name"]: node for node in nodes if node["metadata"]["name"] not in self._restarted}
+
+    def _label(self, name: str) -> None:
+        patch = {"metadata": {"labels": {_model.RESTORED_AT: str(self._since)}}}
+        try:
+            if self._apply:
+                self._client.merge(_client.NODES.path(name=name), patch, manager=_node_plan.MANAGER)
+        except _client.KubernetesError as error:
+            if error.status != 404:
+                raise
+
+
+def main() -> None:
+    module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
+    with module.failing_on(_client.KubernetesError):
+        nodes = RestoredNodes(_client.client_of(module.params), module.params, apply=not module.check_mode)
+        nodes.tell_agents()
+        seconds, last = _client.wait_part(module.params)
+        pending = [] if module.check_mode else nodes.wait(seconds)
+        waiting = [f"{show_hosts(pending)}: Ready in the snapshot, but not known to follow the API"] if pending else []
+        if pending and last:
+            module.fail_json(msg=f"etcd is restored, but {waiting[0]}. Check the clock of this master, and run the playbook site.")
+        if not pending and (gone := nodes.evict()):
+            module.warn(
+                f"The snapshot has Nodes that are NotReady: {show_hosts(gone)}. If their machines are gone, run 'kubectl delete node'."
+            )
+    module.exit_json(changed=bool(nodes.words), diff=_diff.of_plan(nodes.words), waiting=waiting)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,37 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the base class of the actions that wait after a restore."""
+
+from __future__ import annotations
+
+import time
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+
+
+def _together(before: _api.Result, now: _api.Result) -> _api.Result:
+    steps = "".join(str((part.get("diff") or {}).get("prepared", "")) for part in (before, now))
+    return {**now, "changed": bool(before.get("changed") or now.get("changed")), "diff": {"prepared": steps}}
+
+
+class RestoredAction(_api.ApiAction):
+    """Runs a module until it waits for nothing, and tells each execution when the first one has begun.
+
+    Attributes:
+        SECONDS: the default of the option C(wait_timeout).
+    """
+
+    SECONDS: int
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        task_vars = task_vars or {}
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        try:
+            arguments = {"since": int(time.time()), **self.public_arguments(), "identity": self.identity(task_vars)}
+        except _authority.AuthorityError as error:
+            return {**result, "failed": True, "msg": str(error), "executions": 0}
+        timeout = float(arguments.get("wait_timeout", self.SECONDS))
+        return {**result, **self.poll(arguments, task_vars=task_vars, timeout=timeout, merge=_together)}

@@ -1,0 +1,62 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: says what a restore changes in a snapshot, and why it cannot restore one."""
+
+from __future__ import annotations
+
+import collections
+from collections.abc import Collection, Iterator, Mapping, Sequence
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, show_name
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _keys, _restore_plan, _snapshot
+
+SHOWN = 5
+
+
+def steps(plan: _restore_plan.Plan, search: _keys.Search) -> Iterator[str]:
+    """A sentence for each way in which the restored data differs from the snapshot."""
+    if plan.encrypted:
+        places = "".join(f" The key {show_name(name)} of the snapshot is in {place}." for name, place in search.places.items())
+        yield f"The run encrypts {_count(plan.encrypted)} with the current key.{places}"
+    if plan.outdated:
+        yield f"These have a CA or token that the cluster has dropped. They get the current one, or stay deleted: {_names(plan.outdated)}."
+    if plan.renewed:
+        yield f"These get a new token, because a dropped key has signed theirs. Give it to the programs that use them: {_names(plan.renewed)}."
+    for name, paths in plan.unreadable.items():
+        yield f"LOST FOR GOOD, because the key {show_name(name)} is lost: {_by_resource(paths)}. The cluster will not have {_names(paths)}."
+
+
+def missing_keys(unreadable: Mapping[str, Sequence[str]], search: _keys.Search, *, lost: Collection[str]) -> str:
+    """Why values cannot be decrypted, and the ways out. Empty if the user has given up all of these keys."""
+    if unreadable.keys() <= set(lost):
+        return ""
+    lines = ["API servers could not read these values of the snapshot, because no key that was found decrypts them:"]
+    lines += [f"- key {show_name(name)}: {_by_resource(paths)}, such as {_names(paths[:1])}" for name, paths in unreadable.items()]
+    if search.searched:
+        more = f" and {len(search.searched) - SHOWN} more archives" if len(search.searched) > SHOWN else ""
+        lines.append(f"Searched: {', '.join(search.searched[:SHOWN])}{more}.")
+    lines += search.problems[:SHOWN]
+    if providers := sorted({need.provider for need in search.missing} - {_encryption.SECRETBOX}):
+        lines.append(
+            f"The provider {', '.join(providers)} is not that of the collection. Set the flag encryption-provider-config as it was then."
+        )
+    names = ",".join(map(show_name, unreadable))
+    lines += [
+        "Put an archive (*.pki.vault) of that time or a later one beside the snapshot, and set its pki_archive_passphrase. Or choose another snapshot.",
+        f"If the keys are lost for good, nobody can read these values. To restore everything else, add -e restore_lost_keys={names}",
+    ]
+    return "\n".join(lines)
+
+
+def _count(values: int) -> str:
+    return f"{values} value{'s' * (values != 1)}"
+
+
+def _names(paths: Sequence[str]) -> str:
+    return show_hosts((path.removeprefix("/registry/") for path in paths), most=2 * SHOWN)
+
+
+def _by_resource(paths: Sequence[str]) -> str:
+    counts = collections.Counter(_snapshot.Value(path, b"").resource for path in paths)
+    return ", ".join(f"{count} of {show_name(resource)}" for resource, count in sorted(counts.items()))

@@ -1,0 +1,7 @@
+---
+- name: Wait until the Nodes that this run has not restarted follow the API, or are NotReady
+  quorate.kubernetes.restored_nodes:
+    server: "https://127.0.0.1:{{ cluster_topology.api.port }}"
+    pki_directory: "{{ __restore_pki_directory }}"
+    pki_passphrase: "{{ pki_passphrase | default('') }}"
+    restarted: "{{ lookup('quorate.kubernetes.plan', 'cluster.nodes') | map('extract', cluster_topology.hosts, 'name') | list }}"

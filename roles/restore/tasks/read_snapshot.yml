@@ -1,0 +1,18 @@
+---
+- name: Hold the snapshot against the CAs and keys of the control node
+  quorate.kubernetes.restore_source:
+    snapshot: "{{ __restore_name }}"
+    state: "{{ __restore_wanted }}"
+    older_keys: "{{ restore_older_keys }}"
+    lost_keys: "{{ [restore_lost_keys] | flatten | map('split', ',') | flatten | map('trim') | select | list }}"
+    snapshot_directory: "{{ __restore_snapshots }}"
+    archive_directory: "{{ pki_archive_directory | default(cluster_topology.directory ~ '/snapshots') }}"
+    archive_passphrase: "{{ pki_archive_passphrase | default(pki_passphrase | default('')) }}"
+    pki_directory: "{{ __restore_pki_directory }}"
+    pki_passphrase: "{{ pki_passphrase | default('') }}"
+    remote_settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"
+    encrypted_resources: "{{ __restore_resources if __restore_encrypts | bool else [] }}"
+    api_server_flags: "{{ hostvars[__restore_master].masters_api_server_flags | default({}) | quorate.kubernetes.as_mapping }}"
+  # All members restore the same file, with the same revision.
+  run_once: true
+  register: __restore_source

@@ -1,0 +1,100 @@
+"""What restore says about a snapshot before it changes anything. No host is contacted."""
+
+from __future__ import annotations
+
+import datetime
+import json
+import shutil
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _authority_apply, _rotation, _x509
+from tests import snapshots
+from tests.unit.playbooks.test_control_node_files import role, run
+
+SETTINGS = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+SECRET = "/registry/secrets/shop/password"
+PASSPHRASE = "passphrase of the archives"
+
+
+@pytest.fixture
+def store(tmp_path):
+    found = _authority.AuthorityStore(str(tmp_path / "prod/pki"))
+    _authority_apply.AuthorityMaker(found, SETTINGS).carry_out()
+    (tmp_path / "prod/snapshots").mkdir()
+    return found
+
+
+def rotate(store):
+    rotation = _rotation.Rotation(store, SETTINGS)
+    for stage in _rotation.STAGES:
+        rotation.carry_out(["encryption"], stage)
+    rotation.end(["encryption"])
+
+
+def backup(store, day, values=None):
+    """Returns the name of the key that encrypts."""
+    key, folder = store.encryption_keys()[0], Path(store.directory).with_name("snapshots")
+    snapshots.write(folder / f"2026010{day}T000000Z.db", {SECRET: snapshots.encrypted(b"secret", key), **(values or {})})
+    (folder / f"2026010{day}T000001Z.pki.vault").write_bytes(_archive.encrypted(_archive.files_of(store.directory), PASSPHRASE))
+    return key["name"]
+
+
+def preflight(tmp_path, *options, **variables):
+    before = _archive.files_of(str(tmp_path / "prod/pki"))
+    given = json.dumps({"restore_snapshot": "latest", "restore_confirmed": "kubernetes", **variables})
+    result = run(tmp_path / "prod/hosts.yml", {**role("restore", "preflight"), "run_once": True}, options=[*options, "-e", given])
+    assert _archive.files_of(str(tmp_path / "prod/pki")) == before
+    return result
+
+
+def test_question_names_the_latest_snapshot_and_where_its_key_is(store, tmp_path):
+    backup(store, 1)
+    rotate(store)
+    name = backup(store, 2)
+    rotate(store)
+    rotate(store)
+    code, output = preflight(tmp_path, restore_confirmed="")
+    assert code
+    for words in ("20260102T000000Z.db", f"The key {name} of the snapshot is in {store.directory}.", "-e restore_confirmed=kubernetes"):
+        assert words in output
+
+
+def test_key_that_pki_has_lost_comes_from_an_archive_or_is_given_up(store, tmp_path):
+    name = backup(store, 1)
+    rotate(store)
+    (tmp_path / "prod/pki" / _authority.FORMER_ENCRYPTION_KEYS).unlink()
+    code, output = preflight(tmp_path, pki_archive_passphrase=PASSPHRASE)
+    assert (code, "20260101T000001Z.pki.vault" in output) == (0, True), output
+    code, output = preflight(tmp_path, "--check", restore_lost_keys="key-other")
+    assert code
+    for words in (
+        "Nothing was changed",
+        "secrets/shop/password",
+        "20260101T000001Z.pki.vault cannot be read",
+        f"-e restore_lost_keys={name}",
+    ):
+        assert words in output
+    code, output = preflight(tmp_path, restore_lost_keys=f"key-other,{name}")
+    assert (code, "LOST FOR GOOD" in output) == (0, True), output
+
+
+def test_checkout_that_is_older_than_the_snapshot_is_refused_without_any_running_master(store, tmp_path):
+    shutil.copytree(store.directory, tmp_path / "stale")
+    rotate(store)
+    tomorrow = datetime.datetime.now(tz=datetime.UTC) + datetime.timedelta(days=1)
+    newer = _x509.make_authority("tomorrow", _x509.make_key("ecdsa-p256"), days=30, now=tomorrow)
+    objects = {
+        "kube-root-ca.crt": {"ca.crt": _x509.bundle_pem([newer])},
+        "quorate-pool-approver": {"settings.json": json.dumps({"pools": {"web": {"token_version": 2}}})},
+    }
+    name = backup(store, 1, {f"/registry/configmaps/kube-system/{name}": snapshots.stored_object(data) for name, data in objects.items()})
+    shutil.rmtree(store.directory)
+    (tmp_path / "stale").rename(store.directory)
+    variables = {"pki_archive_passphrase": PASSPHRASE, "cluster_pools": {"web": {"network": "10.0.1.0/24", "maximum": 5}}}
+    for allowed in (False, True):
+        code, output = preflight(tmp_path, restore_older_keys=allowed, **variables)
+        assert (code == 0) == allowed, output
+        for words in (f"lacks the newer key {name}", "lacks the newer CA", "token_version 1 in the inventory, but 2"):
+            assert words in output

@@ -1,0 +1,28 @@
+"""The agent of a machine that has survived a restore of etcd."""
+
+from __future__ import annotations
+
+from unittest import mock
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _agent, _model
+
+
+@pytest.mark.parametrize(("restored", "refreshed", "restarts"), [("", "", False), ("5", "", True), ("5", "5", False), ("7", "5", True)])
+def test_components_that_watch_the_api_restart_once_after_each_restore(monkeypatch, restored, refreshed, restarts):
+    state = {"name": "web-1", "uid": "1", "revision": "a", "definition": {}}
+    monkeypatch.setattr(_files, "read_json", lambda _path: dict(state))
+    monkeypatch.setattr(_observe, "read_records", lambda: dict.fromkeys(["containerd", "flanneld", "kube-proxy", "kubelet"]))
+    monkeypatch.setattr(_units, "systemctl", systemctl := mock.Mock())
+    annotations = {_model.REVISION: "a", _model.REFRESHED: refreshed}
+    node, client = {"metadata": {"uid": "1", "labels": {_model.RESTORED_AT: restored}, "annotations": annotations}}, mock.Mock()
+    client.merge.side_effect = lambda _path, patch, **_options: annotations.update(patch["metadata"]["annotations"])
+    with mock.patch.multiple(_agent.Agent, _own_node=lambda _self: (client, node), _renew=mock.DEFAULT, _wait=mock.DEFAULT):
+        _agent.Agent().step()
+        _agent.Agent().step()
+    units = [sorted(word for word in call.args if word.endswith(".service")) for call in systemctl.call_args_list]
+    assert units == [["flanneld.service", "kube-proxy.service", "kubelet.service"]] * restarts
+    assert annotations[_model.REFRESHED] == restored

@@ -1,0 +1,112 @@
+"""What becomes of each value of a snapshot. tests/integration/api restores such a copy with etcd and an API server."""
+
+from __future__ import annotations
+
+import base64
+import dataclasses
+import json
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _objects, _restore_plan, _snapshot
+from tests.snapshots import stored_object
+
+OLD, NEW, LOST = (_encryption.Key(name, name.encode().ljust(32)) for name in ("old", "new", "lost"))
+NAMESAKE = _encryption.Key("new", bytes(32))
+CURRENT = _restore_plan.Current(NEW, ["secrets", "widgets.example.com"], frozenset({b"TkVX"}), ["signs"], {"web": "abcdef.current"})
+TOKEN_TYPE = "kubernetes.io/service-account-token"
+
+
+def decide(path, content, *, keys=(OLD, NEW), **current):
+    plan = _restore_plan.Plan(dataclasses.replace(CURRENT, **current), None if keys is None else {key.name: key for key in keys})
+    return plan.content(_snapshot.Value(path, content)), plan
+
+
+def under(key, plain=b"object"):
+    return _encryption.encrypt(plain, key) if key else plain
+
+
+@pytest.mark.parametrize(
+    ("path", "before", "current", "after"),
+    [
+        pytest.param("secrets/a/b", NEW, {}, NEW, id="current key"),
+        pytest.param("secrets/a/b", OLD, {}, NEW, id="former key"),
+        pytest.param("secrets/a/b", NAMESAKE, {"keys": [NAMESAKE]}, NEW, id="another key of the same name"),
+        pytest.param("secrets/a/b", None, {}, NEW, id="encryption was turned on"),
+        pytest.param("secrets/a/b", None, {"resources": ["*.*"]}, NEW, id="wildcard"),
+        pytest.param("masterleases/a", None, {"resources": ["*.*"]}, None, id="wildcard and no resource"),
+        pytest.param("example.com/widgets/a/b", None, {}, NEW, id="custom resource"),
+        pytest.param("secrets/a/b", None, {"resources": []}, None, id="no encryption"),
+        pytest.param("configmaps/a/b", OLD, {}, NEW, id="encryption was turned off"),
+        pytest.param("configmaps/a/b", None, {}, None, id="never encrypted"),
+        pytest.param("secrets/a/b", OLD, {"keys": None, "key": None}, OLD, id="configuration of the user"),
+    ],
+)
+def test_key_of_a_value(path, before, current, after):
+    content, plan = decide(f"/registry/{path}", under(before), **current)
+    assert (content, plan.changes) == (under(after), before != after)
+
+
+@pytest.mark.parametrize("key", [LOST, NAMESAKE])
+def test_value_that_no_key_decrypts_is_left_out_and_noted(key):
+    content, plan = decide("/registry/secrets/a/b", under(key))
+    assert (content, plan.unreadable) == (None, {key.name: ["/registry/secrets/a/b"]})
+
+
+def test_values_of_other_programs_stay():
+    assert decide("/coreos.com/network/config", under(LOST))[0] == under(LOST)
+
+
+def pem(*bodies):
+    return "".join(f"-----BEGIN CERTIFICATE-----\n{body[:2]}\n{body[2:]}\n-----END CERTIFICATE-----\n" for body in bodies)
+
+
+def bootstrap_token(secret, group="system:bootstrappers:quorate-pool:web"):
+    return {"token-id": "abcdef", "token-secret": secret, "auth-extra-groups": group}
+
+
+@pytest.mark.parametrize(
+    ("path", "data", "stays"),
+    [
+        ("configmaps/shop/kube-root-ca.crt", {"ca.crt": pem("TkVX")}, True),
+        ("configmaps/shop/kube-root-ca.crt", {"ca.crt": pem("TkVX", "T0xE")}, False),
+        ("configmaps/kube-system/extension-apiserver-authentication", {"a": pem("TkVX"), "b": pem("T0xE")}, False),
+        ("configmaps/kube-system/quorate-kubelet-ca", {"ca.crt": pem("T0xE")}, False),
+        ("configmaps/shop/own-ca", {"ca.crt": pem("T0xE")}, True),
+        ("secrets/kube-system/bootstrap-token-abcdef", bootstrap_token("current"), True),
+        ("secrets/kube-system/bootstrap-token-abcdef", bootstrap_token("replaced"), False),
+        ("secrets/kube-system/bootstrap-token-abcdef", bootstrap_token("own", group="system:bootstrappers:own"), True),
+        ("secrets/kube-system/quorate-pool-web", {"definition.json": json.dumps(pem("TkVX"))}, True),
+        ("secrets/kube-system/quorate-pool-web", {"definition.json": json.dumps(pem("TkVX", "T0xE"))}, False),
+        ("secrets/kube-system/quorate-pool-ended", {"definition.json": "{}"}, False),
+        ("secrets/kube-system/quorate-pool-of-a-user", {"password": "a"}, True),
+    ],
+)
+def test_no_dropped_ca_or_token_returns(path, data, stays):
+    content, plan = decide(f"/registry/{path}", under(OLD, stored_object(data)))
+    assert (content, len(plan.outdated)) == ((under(NEW, stored_object(data)), 0) if stays else (None, 1))
+
+
+@pytest.mark.parametrize(
+    ("signer", "fields", "current", "keeps"),
+    [
+        pytest.param("signs", {"kind": TOKEN_TYPE}, {}, True, id="trusted key"),
+        pytest.param("dropped", {"kind": TOKEN_TYPE}, {}, False, id="dropped key"),
+        pytest.param("", {"kind": TOKEN_TYPE}, {}, True, id="unknown key"),
+        pytest.param("dropped", {"kind": TOKEN_TYPE, "immutable": True}, {}, True, id="immutable"),
+        pytest.param("dropped", {"kind": TOKEN_TYPE}, {"signing_keys": None}, True, id="keys of the user"),
+        pytest.param("dropped", {"kind": "Opaque"}, {}, True, id="token of another cluster"),
+    ],
+)
+def test_token_of_a_dropped_key_is_removed(signer, fields, current, keeps):
+    data = {"namespace": "a", "token": base64.urlsafe_b64encode(json.dumps({"kid": signer}).encode()).decode() + ".b.c"}
+    content, plan = decide("/registry/secrets/a/b", under(NEW, stored_object(data, **fields)), **current)
+    assert (_encryption.decrypt(content, NEW), bool(plan.renewed)) == (
+        stored_object(data if keeps else {"namespace": "a"}, **fields),
+        not keeps,
+    )
+
+
+def test_damaged_object_is_restored_as_it_is():
+    damaged = _objects.PREFIX + b"\x12\xff"
+    assert decide("/registry/secrets/kube-system/bootstrap-token-abcdef", under(OLD, damaged))[0] == under(NEW, damaged)
