@@ -7,5 +7,9 @@
   vars:
     __rotate_names: [kubernetes, etcd, front_proxy, pools]
 
+- name: Save a backup with the new CAs, if backups are set up
+  import_playbook: stages/backup.yml
+  vars: {__backup_if_set_up: true}
+
 - name: Release the lock of the cluster
   import_playbook: stages/unlock.yml

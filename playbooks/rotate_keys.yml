@@ -7,5 +7,9 @@
   vars:
     __rotate_names: [encryption, service_account]
 
+- name: Save a backup with the new keys, if backups are set up
+  import_playbook: stages/backup.yml
+  vars: {__backup_if_set_up: true}
+
 - name: Release the lock of the cluster
   import_playbook: stages/unlock.yml

@@ -110,7 +110,8 @@ class ActionModule(ActionBase):
             if not self._task.check_mode:
                 rotation.end(due)
                 _memory.confirm(store)
-            return {"changed": False, "rotated": [], "expired": [], "plan": [], "postponed": "", "next": {}, **_notes(behind, warnings)}
+            nothing = {"changed": False, "rotated": [], "expired": [], "plan": [], "postponed": "", "next": {}}
+            return {**nothing, "ended": [] if self._task.check_mode else due, **_notes(behind, warnings)}
         expired = [name for name in names if rotation.has_expired(name)]
         if stage == _rotation.USE and "kubernetes" in due and not rotation.links("kubernetes") and not arguments["ignore_outdated_clients"]:
             raise _authority.AuthorityError(UNLINKED)

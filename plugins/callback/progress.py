@@ -71,6 +71,7 @@ class CallbackModule(CallbackBase):
         self._changes: list[_run_report.Change] = []
         self._failures: dict[str, _run_report.Failure] = {}
         self._left_out: set[str] = set()
+        self._next_step = ""
         self._over = threading.Event()
         # The thread shares only the lock of the display with Ansible. Ansible holds that lock when it forks, so no worker inherits it from the thread.
         threading.Thread(target=self._watch, args=(self._over,), daemon=True).start()
@@ -101,6 +102,7 @@ class CallbackModule(CallbackBase):
         self._end(result)
         if _ansible.task_of(result).action == "quorate.kubernetes.run_check":
             self._left_out = set(_ansible.values_of(result).get("left_out") or ())
+        self._next_step = _run_report.next_step(_ansible.task_of(result).action, _ansible.values_of(result)) or self._next_step
         if result.is_changed():
             self._changes += _run_report.changes(_ansible.host_of(result), result.task_name, _ansible.values_of(result))
 
@@ -125,6 +127,7 @@ class CallbackModule(CallbackBase):
             seconds=time.monotonic() - self._began,
             check=bool(_ansible.command_line().get("check")),
             finished=not stats.failures and self._left_out.issuperset(stats.dark),
+            then=self._next_step,
         )
         self._display.banner("SUMMARY")
         for line in lines:

@@ -112,6 +112,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+ended:
+  description: The authorities and keys whose rotation has ended. Empty in check mode.
+  returned: with O(stage=end)
+  type: list
+  elements: str
 rotated:
   description: The authorities and keys that were changed, or would be in check mode.
   returned: success

@@ -125,7 +125,18 @@ def message(result: Mapping[str, Any]) -> str:
     return str((failed[0] if failed else result).get("msg") or result.get("censored") or "There is no message.")
 
 
-def summary(done: Iterable[Change], failures: Sequence[Failure], *, seconds: float, check: bool, finished: bool = False) -> list[str]:
+def next_step(action: str, result: Mapping[str, Any]) -> str:
+    """What to do after a failure, if a task has done something that the same command would do again. Otherwise empty."""
+    if action == "quorate.kubernetes.rotation" and result.get("ended"):
+        return "run the playbook backup. The rotation is finished, and the same command would begin another one"
+    if action == "quorate.kubernetes.restored_nodes":
+        return "run the playbook site. etcd is restored, and the same command would lose what was written since"
+    return ""
+
+
+def summary(
+    done: Iterable[Change], failures: Sequence[Failure], *, seconds: float, check: bool, finished: bool = False, then: str = ""
+) -> list[str]:
     """The report at the end of a run.
 
     Args:
@@ -134,6 +145,7 @@ def summary(done: Iterable[Change], failures: Sequence[Failure], *, seconds: flo
         seconds: duration of the run.
         check: whether the run was in check mode.
         finished: whether the run has done its plan on all other hosts.
+        then: what to do after a failure, instead of running the same command again.
     """
     lines = _describe_changes(done, would="would be " if check else "")
     took = duration(seconds)
@@ -141,7 +153,7 @@ def summary(done: Iterable[Change], failures: Sequence[Failure], *, seconds: flo
         return [
             *(_describe_left_out if finished else _describe_failures)(failures, took=took),
             *([f"{'Planned changes' if check else 'Changes'}{'' if finished else ' until then'}:", *lines] if lines else []),
-            "Next: remove the cause, then run the same command again.",
+            f"Next: remove the cause, then {then or 'run the same command again'}.",
         ]
     if not lines:
         return [

@@ -2,3 +2,10 @@
 __rotate_chosen: "{{ [rotate_only] | flatten | map('split', ',') | flatten | map('trim') | select | unique or __rotate_names }}"
 __rotate_expired: "{{ rotate_before.expired | default([]) }}"
 __rotate_stops_etcd: "{{ 'etcd' in __rotate_expired or rotate_before.downtime | default(false) }}"
+
+__rotate_backup_follows: >-
+  All hosts have applied the stages of this run. It now saves a backup, because earlier ones lack the new CAs and keys. If that fails, the exit code is
+  not 0. Then run the playbook backup, and not this one, which could begin another rotation.
+__rotate_no_backup: >-
+  All hosts have applied the stages of this run. No backup has the new CAs and keys, because pki_archive_passphrase is not set. Set it and run the
+  playbook backup, or copy {{ rotate_pki_directory }} to a safe place.

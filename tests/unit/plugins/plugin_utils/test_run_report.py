@@ -191,3 +191,17 @@ def test_summary_of_a_failed_run(done: list[Change], failures: list[Failure], li
 )
 def test_duration(seconds: float, words: str) -> None:
     assert _run_report.duration(seconds) == words
+
+
+@pytest.mark.parametrize(
+    ("action", "result", "command"),
+    [
+        ("rotation", {"ended": ["encryption"]}, "run the playbook backup"),
+        ("rotation", {"ended": []}, "run the same command again"),
+        ("restored_nodes", {}, "run the playbook site"),
+        ("components", {"ended": ["claimed by a host"]}, "run the same command again"),
+    ],
+)
+def test_command_that_has_done_its_work_is_not_repeated_after_a_failure(action: str, result: Mapping[str, Any], command: str) -> None:
+    then = _run_report.next_step(f"quorate.kubernetes.{action}", result)
+    assert f"then {command}" in _run_report.summary([], [Failure("m1", "Later", "failed")], seconds=1, check=False, then=then)[-1]
