@@ -71,7 +71,7 @@ executions:
 import concurrent.futures
 import time
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _restored_plan
@@ -94,7 +94,9 @@ POLICIES = _client.Resource("/apis/networking.k8s.io/v1", "networkpolicies", nam
 PROBE = {"apiVersion": "v1", "kind": "Service", "metadata": {"generateName": "quorate-restore-"}, "spec": {"ports": [{"port": 9}]}}
 FOLLOW_SECONDS = 1.5
 """For a server to see a new Service."""
-NO_SERVER = {"the Service kube-dns": "it has no ready endpoint"}
+POLL_SECONDS = 0.5
+NO_SERVER = "the Service kube-dns has no ready endpoint"
+REPLACING = "a new pod of CoreDNS is not ready"
 REMEDY = "etcd is restored, so do not run restore again. Look at the pods with 'kubectl get pods --namespace=kube-system', and then run the playbook site."
 
 
@@ -108,24 +110,24 @@ class RestoredDns:
         self.words: list[str] = []
         self.silent: list[str] = []
 
-    def wait(self, seconds: float) -> dict[str, str]:
-        """The problem of each server that does not follow the API when the time is over."""
+    def wait(self, seconds: float) -> list[str]:
+        """What is still missing when the time is over."""
         end = time.monotonic() + seconds
         while True:
-            problems = self._problems()
-            if not problems:
-                return problems
+            lagging = self._lagging()
+            waiting = [f"{pod} does not resolve a new Service: {problem}" for pod, problem in (lagging or {}).items()]
             if self._options["managed"]:
-                self._restart_one(problems)
-            if time.monotonic() >= end:
-                return problems
+                waiting += [NO_SERVER] * (lagging is None) + self._restart_one(lagging or {})
+            if not waiting or time.monotonic() >= end:
+                return waiting
+            time.sleep(POLL_SECONDS)
 
-    def _problems(self) -> dict[str, str]:
+    def _lagging(self) -> Optional[dict[str, str]]:
+        """The problem of each pod that does not follow the API. None if there is no server."""
         slices = self._client.collection(SLICES.path(namespace=NAMESPACE), query={"labelSelector": "kubernetes.io/service-name=kube-dns"})
         servers = _dns.servers(slices)
-        if not servers and self._options["managed"]:
-            time.sleep(FOLLOW_SECONDS)
-            return NO_SERVER
+        if not servers:
+            return None
         answers = self._ask([server for server in servers if server not in self._following])
         self._following |= {server for server, problem in answers.items() if not problem}
         excused = time.time() >= self._options["since"] + _restored_plan.CATCH_UP_SECONDS and self._may_be_out_of_reach()
@@ -151,14 +153,17 @@ class RestoredDns:
         finally:
             self._client.delete(SERVICES.path(name=service["metadata"]["name"], namespace=NAMESPACE))
 
-    def _restart_one(self, lagging: Mapping[str, str]) -> None:
+    def _restart_one(self, lagging: Mapping[str, str]) -> list[str]:
+        """Delete the next pod, if one may go now. Returns what is missing of the Deployment."""
         deployment = self._client.get(DEPLOYMENTS.path(name="coredns", namespace=NAMESPACE))
         if deployment is None:
-            return
+            return []
         pods = self._client.collection(_client.PODS.path(namespace=NAMESPACE), query={"labelSelector": "k8s-app=kube-dns"})
-        pod = _restored_plan.next_restart(pods, lagging=lagging, replicas=deployment["spec"]["replicas"], since=self._options["since"])
+        replicas, since = deployment["spec"]["replicas"], self._options["since"]
+        pod = _restored_plan.next_restart(pods, lagging=lagging, replicas=replicas, since=since)
         if pod and self._client.delete(_client.PODS.path(name=pod["metadata"]["name"], namespace=NAMESPACE), uid=pod["metadata"]["uid"]):
             self.words.append(f"delete the pod {NAMESPACE}/{pod['metadata']['name']}")
+        return [REPLACING] * _restored_plan.is_replacing(pods, replicas=replicas, since=since)
 
 
 def main() -> None:
@@ -166,10 +171,9 @@ def main() -> None:
     seconds, last = _client.wait_part(module.params)
     try:
         dns = RestoredDns(_client.client_of(module.params), module.params)
-        problems = {} if module.check_mode else dns.wait(seconds)
+        waiting = [] if module.check_mode else dns.wait(seconds)
     except _client.KubernetesError as error:
         module.fail_json(msg=f"The run cannot show that DNS follows the API: {error}. {REMEDY}")
-    waiting = [f"{name} does not resolve a new Service: {problem}" for name, problem in problems.items()]
     result = {"changed": bool(dns.words), "diff": _diff.of_plan(dns.words), "waiting": waiting}
     if waiting and last:
         module.fail_json(

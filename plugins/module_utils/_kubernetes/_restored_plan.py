@@ -29,11 +29,16 @@ def stranded(pods: Iterable[Object], *, nodes: Collection[str]) -> list[Object]:
     """The pods of Deployments on these nodes. Kubernetes would replace them only after five minutes."""
     return [
         pod
-        for pod in pods
+        for pod in _live(pods)
         if pod["spec"].get("nodeName") in nodes
-        and not pod["metadata"].get("deletionTimestamp")
         and any(owner["kind"] == "ReplicaSet" for owner in pod["metadata"].get("ownerReferences") or ())
     ]
+
+
+def is_replacing(pods: Sequence[Object], *, replicas: int, since: float) -> bool:
+    """Whether a Deployment lacks a pod, or one that was created since a time is not ready."""
+    live = _live(pods)
+    return len(live) < replicas or not all(is_ready(pod) for pod in live if _created(pod) >= since)
 
 
 def next_restart(pods: Sequence[Object], *, lagging: Collection[str], replicas: int, since: float) -> Optional[Object]:
@@ -45,11 +50,14 @@ def next_restart(pods: Sequence[Object], *, lagging: Collection[str], replicas: 
         replicas: the number that it should have.
         since: a pod that was created since then has never seen the former state.
     """
-    live = [pod for pod in pods if not pod["metadata"].get("deletionTimestamp")]
-    new = [pod for pod in live if _created(pod) >= since]
-    if len(live) < replicas or not all(map(is_ready, new)) or (len(live) > 1 and sum(map(is_ready, live)) < 2):
+    live = _live(pods)
+    if is_replacing(pods, replicas=replicas, since=since) or (len(live) > 1 and sum(map(is_ready, live)) < 2):
         return None
-    return next((pod for pod in live if pod["metadata"]["name"] in lagging and pod not in new), None)
+    return next((pod for pod in live if pod["metadata"]["name"] in lagging and _created(pod) < since), None)
+
+
+def _live(pods: Iterable[Object]) -> list[Object]:
+    return [pod for pod in pods if not pod["metadata"].get("deletionTimestamp")]
 
 
 def _created(pod: Object) -> float:

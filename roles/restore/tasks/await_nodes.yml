@@ -4,4 +4,4 @@
     server: "https://127.0.0.1:{{ cluster_topology.api.port }}"
     pki_directory: "{{ __restore_pki_directory }}"
     pki_passphrase: "{{ pki_passphrase | default('') }}"
-    restarted: "{{ lookup('quorate.kubernetes.plan', 'cluster.nodes') | map('extract', cluster_topology.hosts, 'name') | list }}"
+    restarted: "{{ __restore_restarted | map('extract', cluster_topology.hosts, 'name') | list }}"

@@ -15,3 +15,4 @@
       name: "{{ item }}"
       state: restarted
   loop: "{{ (cluster_topology.network.components + ['kube-proxy', 'kubelet']) | select('in', ansible_facts.host_observation.components) | list }}"
+  register: restore_restarted

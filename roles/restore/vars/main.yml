@@ -9,6 +9,10 @@ __restore_snapshots: "{{ etcd_snapshot_destination | default(cluster_topology.di
 __restore_needed: "{{ (cluster_topology.masters + cluster_topology.etcd) | unique | sort }}"
 __restore_unreachable: "{{ __restore_needed | reject('in', ansible_play_hosts) | list }}"
 
+# Not the workers that are unreachable, or outside of the limit.
+__restore_restarted: >-
+  {{ cluster_topology.nodes | map('extract', hostvars) | selectattr('restore_restarted', 'defined') | map(attribute='inventory_hostname') | list }}
+
 __restore_usage: >-
   Name a snapshot on the control node with -e restore_snapshot=PATH, or the newest one with -e restore_snapshot=latest. The playbooks save snapshots in
   {{ __restore_snapshots }}.

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import json
 import stat
 import subprocess
@@ -9,6 +10,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot
+from tests import snapshots
 
 from .harness import NEWER, OLDER, Cluster, Host, binaries, wait_until
 
@@ -179,3 +183,34 @@ def test_host_that_is_not_in_initial_cluster_is_refused(cluster: Cluster, tmp_pa
     other = cluster.host("m2")
     assert "lacks m2=" in restore(cluster, path, other, hosts)["msg"]
     assert not other.data.exists()
+
+
+@pytest.mark.parametrize("version", [OLDER, NEWER])
+def test_control_node_reads_what_etcd_writes_and_etcd_restores_its_copy(cluster: Cluster, tmp_path: Path, version: str) -> None:
+    def bring_back(path: Path, **options: Any) -> None:
+        restored = restore(cluster, path, host, [host], token=path.name, **options)
+        assert restored.get("changed"), restored
+        host.start()
+        wait_until(lambda: cluster.is_ready(host), "the restored member is ready")
+
+    (host,) = cluster.bootstrap("m1", version=version)
+    host.stop()
+    # Enough for branches below branches.
+    expected = {f"/v/{index:03}": bytes([65 + index % 26]) * 3900 for index in range(400)}
+    bring_back(snapshots.write(tmp_path / "written.db", expected))
+    cluster.etcdctl("del", "/v/1", "--prefix")
+    cluster.etcdctl("put", "/v/200", "second")
+    cluster.etcdctl("role", "add", "reader")
+    expected = {**{path: content for path, content in expected.items() if not path.startswith("/v/1")}, "/v/200": b"second"}
+    snapshot(cluster, tmp_path / "saved.db")
+    host.stop()
+    assert {value.path: value.content for value in _snapshot.values(tmp_path / "saved.db")} == expected
+
+    _snapshot.copy(tmp_path / "saved.db", tmp_path / "copy.db", change=lambda value: value.content.lower())
+    bring_back(tmp_path / "copy.db", minimum_revision=10**14)
+    served = json.loads(cluster.etcdctl("get", "/v/", "--prefix", "-w", "json"))
+    assert {base64.b64decode(one["key"]).decode(): base64.b64decode(one["value"]) for one in served["kvs"]} == {
+        path: content.lower() for path, content in expected.items()
+    }
+    assert served["header"]["revision"] >= 10**14
+    assert "reader" in cluster.etcdctl("role", "list")
