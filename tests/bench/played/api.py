@@ -12,6 +12,8 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model as _etcd_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _api_servers, _node_plan, _object_record
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _objects
+from tests import snapshots
 from tests.bench.played.etcd import EVENTS, Member, Store
 from tests.bench.played.machine import CHECK, Failure
 
@@ -20,14 +22,41 @@ ENCRYPTION = "/etc/kubernetes/kube-apiserver/encryption.yaml"
 BALANCER = "/etc/kubernetes/load-balancer/haproxy.cfg"
 ETCD_BALANCER = "/etc/kubernetes/etcd-load-balancer/haproxy.cfg"
 CONDITIONS = {"NetworkUnavailable": "False", "MemoryPressure": "False", "DiskPressure": "False", "PIDPressure": "False", "Ready": "True"}
-NO_KEY = {"name": "", "secret": ""}
+CHAIN = "/etc/kubernetes/pki/ca-chain.crt"
+SECRETS, CONFIG_MAPS, RECORDS = "/registry/secrets/", "/registry/configmaps/", "/played/records/"
+TOKEN = "bootstrap.kubernetes.io/token"
+
+Keys = tuple[_encryption.Key | None, ...]
 
 
 @functools.lru_cache
-def _keys(configuration: str) -> list[dict[str, str]]:
-    """The keys of an API server for Secrets. The first one encrypts."""
+def _keys(configuration: str) -> Keys:
+    """The keys of an API server for Secrets. The first one encrypts, unless it is None."""
     resources = (yaml.safe_load(configuration) or {}).get("resources") or [{"providers": [{"identity": {}}]}]
-    return [key for provider in resources[0]["providers"] for one in provider.values() for key in one.get("keys", [NO_KEY])]
+    entries = [key for provider in resources[0]["providers"] for one in provider.values() for key in one.get("keys", [None])]
+    return tuple(entry and _encryption.Key.of(entry) for entry in entries)
+
+
+@functools.lru_cache
+def _plain(content: bytes, keys: Keys) -> bytes | None:
+    if not _encryption.encrypted_by(content):
+        return content
+    return next(filter(None, (_encryption.decrypt(content, key) for key in keys if key)), None)
+
+
+def _stored(thing: dict) -> dict[str, bytes]:
+    """Path and value of an object, if a restore looks into it."""
+    name = f"{thing['metadata'].get('namespace')}/{thing['metadata']['name']}"
+    if thing.get("type") == TOKEN:
+        data = {key: base64.b64decode(value).decode() for key, value in thing["data"].items()}
+        return {SECRETS + name: snapshots.stored_object(data, kind=TOKEN)}
+    return {CONFIG_MAPS + name: snapshots.stored_object(thing.get("data") or {})} if thing["kind"] == "ConfigMap" else {}
+
+
+def _applied(store: Store, record: str) -> str | None:
+    """The digest of the objects of a record, if the API still has them."""
+    digest, *paths = json.loads(store.values.get(RECORDS + record, b"[null]"))
+    return digest if store.values.keys() >= set(paths) else None
 
 
 class Server(Member):
@@ -38,11 +67,17 @@ class Server(Member):
         if not self.runs(API_SERVER):
             return "connection refused"
         try:
-            stored = self._storage().content["secrets"].values()
+            stored = self._storage().values
         except _etcd_model.EtcdError:
             return "it answers 500: [-]etcd failed"
-        unknown = sorted({key["name"] for key in stored if key not in self._keys()})
-        return f"it answers 500: [-]informer-sync failed: it cannot decrypt Secrets with the key {unknown[0]}" if unknown else ""
+        unreadable = [path for path, content in stored.items() if _plain(content, self._keys()) is None]
+        return f"it answers 500: [-]informer-sync failed: it cannot decrypt {unreadable[0]}" if unreadable else ""
+
+    def tokens(self) -> list[str]:
+        """The tokens of pools that its API server accepts."""
+        stored = {} if self.api_problem() else self._storage().values
+        found = [_objects.data(_plain(content, self._keys())) for path, content in stored.items() if "/bootstrap-token-" in path]
+        return [f"{one['token-id'].decode()}.{one['token-secret'].decode()}" for one in found]
 
     def nodes(self, names=None) -> dict[str, dict]:
         """The Nodes by name. Those without a running kubelet are NotReady."""
@@ -55,7 +90,7 @@ class Server(Member):
                 found[host.name] = node if host.runs("kubelet") else {**node, "status": {**node["status"], "conditions": lost}}
         return found
 
-    def _keys(self) -> list[dict[str, str]]:
+    def _keys(self) -> Keys:
         return _keys(self.state["contents"].get(ENCRYPTION, ""))
 
     def _storage(self) -> Store:
@@ -79,11 +114,17 @@ class Server(Member):
         host = self.at(url)
         return host.api_problem() if host else "no route to host"
 
-    def _write_secret(self) -> None:
-        """Clients write through each API server that becomes ready."""
-        store = self._storage()
-        store.content["secrets"][f"/registry/secrets/default/{self.name}"] = self._keys()[0]
+    def _put(self, values: dict[str, bytes]) -> None:
+        store, key = self._storage(), self._keys()[0]
+        for path, plain in values.items():
+            store.values[path] = _encryption.encrypt(plain, key) if key and path.startswith(SECRETS) else plain
         store.save()
+
+    def _begin_to_serve(self) -> None:
+        """Clients write a Secret through each API server that becomes ready, and the CAs are published."""
+        secret, bundle = {"written": str(time.time())}, {"ca.crt": self.state["contents"][CHAIN]}
+        values = {f"{SECRETS}default/{self.name}": secret, f"{CONFIG_MAPS}kube-system/kube-root-ca.crt": bundle}
+        self._put({path: snapshots.stored_object(data) for path, data in values.items()})
 
     def _register(self) -> None:
         now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
@@ -101,24 +142,23 @@ class Server(Member):
     def _observe_objects(self) -> dict | None:
         if self.api_problem():
             return None
-        stored = self._storage().content["objects"]
-        return {record: digest if stored.get(record) == digest else None for record, digest in self.state["objects"].items()}
+        store = self._storage()
+        return {record: digest if _applied(store, record) == digest else None for record, digest in self.state["objects"].items()}
 
     def manifests(self, given):
         result = {"changed": True, "objects": [], "waiting": []}
         if given.get(CHECK) and not self._ready_server(given.get("server", "")):
             return result
-        store, objects, record = self._server(given)._storage(), json.loads(given["documents"]), given.get("record")
-        digest = _object_record.wanted_digest(objects, manager="quorate")
-        result["changed"] = not record or store.content["objects"].get(record) != digest
-        if given.get(CHECK):
+        server, objects = self._server(given), json.loads(given["documents"])
+        if not (record := given.get("record")):
             return result
-        for one in (one for one in objects if one.get("type") == "bootstrap.kubernetes.io/token"):
-            store.content["tokens"][one["metadata"]["name"]] = base64.b64decode(one["data"]["token-secret"]).decode()
-        if record:
-            store.content["objects"][record] = self.state["objects"][record] = digest
-        store.save()
-        self.save()
+        digest = _object_record.wanted_digest(objects, manager="quorate")
+        result["changed"] = _applied(server._storage(), record) != digest
+        if not given.get(CHECK):
+            values = {path: plain for one in objects for path, plain in _stored(one).items()}
+            server._put({**values, RECORDS + record: json.dumps([digest, *values]).encode()})
+            self.state["objects"][record] = digest
+            self.save()
         return result
 
     def node(self, given):
@@ -179,8 +219,13 @@ class Server(Member):
 
     def encrypted_objects(self, given):
         server = self._server(given)
-        store = server._storage()
+        found = {path: _plain(content, server._keys()) for path, content in server._storage().values.items() if path.startswith(SECRETS)}
         if not given.get(CHECK):
-            store.content["secrets"] = dict.fromkeys(store.content["secrets"], server._keys()[0])
-            store.save()
-        return {"changed": True, "objects": {"secrets": len(store.content["secrets"])}}
+            server._put(found)
+        return {"changed": True, "objects": {"secrets": len(found)}}
+
+    def restored_nodes(self, given):
+        self._server(given)
+        return {"waiting": []}
+
+    restored_dns = restored_nodes

@@ -7,6 +7,7 @@ import hashlib
 import json
 import re
 import secrets
+import shutil
 from collections import Counter
 from collections.abc import Sequence
 from pathlib import Path
@@ -15,10 +16,13 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _member_plan, _model, _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.modules import etcd_member, etcd_quorum
-from tests.bench.played import snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _snapshot
+from tests import snapshots
 from tests.bench.played.machine import CHECK, Failure, Machine
 
 LOCAL = "https://127.0.0.1:2379"
+NODES = "/played/nodes"
+DRILL = "/var/lib/quorate/drill"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -39,11 +43,12 @@ def _identity(*words: str) -> int:
     return int(hashlib.sha256(" ".join(words).encode()).hexdigest()[:15], 16)
 
 
-class Store:
-    """What the members of one cluster agree on, in a file of its own.
+def values_of(snapshot: Path) -> dict[str, bytes]:
+    return {value.path: value.content for value in _snapshot.values(snapshot)}
 
-    C(content) is what a snapshot has: the key of each Secret, the digests of applied objects, and the tokens of pools.
-    """
+
+class Store:
+    """What the members of one cluster agree on, in a file of its own. C(values) are stored and encrypted as real API servers do it."""
 
     def __init__(self, host: Machine, instance: Instance, identity: int) -> None:
         self._host, self.instance, self.identity = host, instance, identity
@@ -51,12 +56,13 @@ class Store:
         self.exists = self._path.exists()
         found = json.loads(self._path.read_text()) if self.exists else {}
         self.members: list[dict] = found.get("members", [])
-        self.content: dict[str, dict] = found.get("content", {"secrets": {}, "objects": {}, "tokens": {}})
+        self.values = {path: bytes.fromhex(content) for path, content in found.get("values", {}).items()}
         self.leader: int = found.get("leader", 0)
 
     def save(self) -> None:
         self._path.parent.mkdir(exist_ok=True)
-        self._path.write_text(json.dumps({"members": self.members, "content": self.content, "leader": self.leader}))
+        values = {path: content.hex() for path, content in self.values.items()}
+        self._path.write_text(json.dumps({"members": self.members, "values": values, "leader": self.leader}))
 
     def bootstrap(self, initial_cluster: str, token: str) -> None:
         pairs = [one.split("=") for one in initial_cluster.split(",")]
@@ -175,9 +181,9 @@ class Member(Machine):
         return {"plan": []}
 
     def etcd_encryption_info(self, given):
-        keys = Counter(one["name"] for one in self._reach(given).content["secrets"].values())
-        unencrypted = keys.pop("", 0)
-        return {"keys": dict(keys), "unencrypted": unencrypted, "paths": ["secrets"] if keys else []}
+        found = [_encryption.encrypted_by(content) for content in self._reach(given).values.values()]
+        keys = Counter(name for _provider, name in filter(None, found))
+        return {"keys": dict(keys), "unencrypted": found.count(None), "paths": ["secrets"] if keys else []}
 
     def etcd_snapshot(self, given):
         path, state = self.path(given["path"]), given.get("state", "present")
@@ -186,7 +192,8 @@ class Member(Machine):
             return result
         if state == "present":
             nodes = {host.name: host.state["node"] for host in self.everyone() if host.state["node"]}
-            snapshot.write(self.folder, path, {**self._reach(given).content, "nodes": nodes})
+            path.parent.mkdir(parents=True, exist_ok=True)
+            snapshots.write(path, {**self._reach(given).values, NODES: json.dumps(nodes).encode()})
             result["removed"] = _snapshot_plan.expired([one.name for one in path.parent.iterdir()], int(given.get("keep", 0)))
             for name in result["removed"]:
                 path.with_name(name).unlink()
@@ -198,13 +205,24 @@ class Member(Machine):
         facts = {"revision": 5, "keys": 5, "size": len(data), "version": "3.6.0", "hash": 1, "sha256": hashlib.sha256(data).hexdigest()}
         return {**result, "snapshot": facts}
 
+    def etcd_drill(self, given):
+        directory, result = self.path(DRILL), {}
+        if given.get(CHECK):
+            return result
+        if given["state"] == "drilled":
+            values = values_of(directory / "snapshot.db")
+            digests = {name: hashlib.sha256(values[name]).hexdigest() for name in given.get("names", ()) if name in values}
+            result = {"objects": sum(path.startswith("/registry/") for path in values), "digests": digests}
+        shutil.rmtree(directory, ignore_errors=True)
+        return result
+
     def _restore(self, path: Path, given) -> None:
         if self.runs(OBJECTS.unit):
             raise Failure("etcd.service runs on this host.")
         store = Store(self, OBJECTS, _identity(OBJECTS.unit, given["token"]))
         if not store.exists:
-            store.content = snapshot.read(self.folder, path.read_bytes())
-            nodes = store.content.pop("nodes")
+            store.values = values_of(path)
+            nodes = json.loads(store.values.pop(NODES, b"{}"))
             store.bootstrap(given["initial_cluster"], given["token"])
             for host in self.everyone():
                 host.state["node"] = nodes.get(host.name)

@@ -128,7 +128,7 @@ class Host(Server):
 
     def _serve(self, name: str) -> None:
         if name == API_SERVER:
-            self._write_secret()
+            self._begin_to_serve()
         elif name == "kubelet":
             self._register()
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import socket
 from pathlib import Path
@@ -29,6 +30,10 @@ class Connection(ConnectionBase):
         return self
 
     def exec_command(self, cmd, in_data=None, sudoable=True):  # noqa: ARG002 - the interface
+        if part := re.search(r"dd of=(\S+) bs=1M seek=(\d+)", cmd):
+            (path := self._on_host(part[1])).parent.mkdir(parents=True, exist_ok=True)
+            path.write_bytes((path.read_bytes()[: int(part[2]) << 20] if path.exists() else b"") + in_data)
+            return 0, b"", b""
         with socket.socket(socket.AF_UNIX) as hosts:
             hosts.connect(os.environ["QUORATE_PLAYED"])
             hosts.sendall(f"{self._play_context.remote_addr}\n".encode() + (in_data or b""))
