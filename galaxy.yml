@@ -52,5 +52,6 @@ build_ignore:
   - inventories/*/etcd_replaced.txt
   - inventories/*/expelled_hosts.txt
   - inventories/*/node_addresses.txt
+  - inventories/*/pool_tokens.txt
   - "*/.quorate-*"
   - "*.backup-*"

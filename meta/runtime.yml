@@ -68,6 +68,7 @@ action_groups:
     - timer_check
     - topology
     - user_data
+    - witness
 plugin_routing:
   callback:
     light_forks:

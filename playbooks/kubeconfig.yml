@@ -1,18 +1,11 @@
 ---
 # Writes a kubeconfig for a user beside the inventory: ansible-playbook -i INVENTORY quorate.kubernetes.kubeconfig -e pki_user=alice
 # -e pki_user_namespace=shop -e pki_user_role=edit also gives the user rights in a namespace.
-- name: Check the inventory
-  hosts: localhost:all
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  any_errors_fatal: true
-  tasks:
-    - name: Check the inventory
-      ansible.builtin.import_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: check
-      vars:
-        __cluster_needs: masters
+- name: Check the inventory, and read the records
+  import_playbook: stages/begin.yml
+  vars:
+    __cluster_lock: false
+    __cluster_needs: masters
 
 - name: Find a master that can give the user rights
   import_playbook: stages/reachable_master.yml

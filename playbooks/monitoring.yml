@@ -1,18 +1,11 @@
 ---
 # Writes what Prometheus and Grafana need into the folder monitoring beside the inventory: ansible-playbook -i INVENTORY quorate.kubernetes.monitoring
 # Run it again after hosts were added or removed, and to renew the client certificate.
-- name: Check the inventory
-  hosts: localhost:all
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  any_errors_fatal: true
-  tasks:
-    - name: Check the inventory
-      ansible.builtin.import_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: check
-      vars:
-        __cluster_needs: localhost
+- name: Check the inventory, and read the records
+  import_playbook: stages/begin.yml
+  vars:
+    __cluster_lock: false
+    __cluster_needs: localhost
 
 - name: Write the files of monitoring
   hosts: localhost

@@ -18,6 +18,7 @@
   import_playbook: stages/observe.yml
   vars:
     __cluster_expelled: "{{ remove_hosts | default([]) if remove_compromised | default(false) | bool else [] }}"
+    __cluster_leaving: "{{ remove_hosts | default([]) | quorate.kubernetes.as_list + remove_members | default([]) | quorate.kubernetes.as_list }}"
 
 - name: Find out which of the leaving hosts are reachable
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.leaving') }}"

@@ -5,9 +5,6 @@
   import_playbook: stages/observe.yml
   vars: {__cluster_needs: hosts}
 
-- name: Find the expelled hosts
-  import_playbook: stages/denials.yml
-
 - name: Renew certificates
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
   strategy: ansible.builtin.linear

@@ -2,7 +2,9 @@
 # Removes everything that the collection installed on the hosts: on all of them, or on those of --limit. Needs -e reset_confirmed=true.
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
-  vars: {__cluster_needs: inventory}
+  vars:
+    __cluster_needs: inventory
+    __cluster_purpose: "{{ 'report' if reset_force | default(false) | bool else 'reset' }}"
 
 - name: Ask for confirmation, and check that the rest of the cluster survives
   # Spares too, because one may be a member of etcd, or may hold the data of a former member.

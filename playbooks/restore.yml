@@ -183,5 +183,18 @@
   import_playbook: stages/verify.yml
   when: not ansible_check_mode  # it needs the restored state
 
+# Until now, no master may have run with them. Only keys that masters have confirmed go to the remote.
+- name: Let the restored masters confirm the keys
+  hosts: "{{ [] if ansible_check_mode else lookup('quorate.kubernetes.plan', 'cluster.masters') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Ask them again
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: witness
+      vars: {__cluster_asks_again: true, __cluster_purpose: report}
+
 - name: Release the lock of the cluster
   import_playbook: stages/unlock.yml

@@ -6,6 +6,7 @@
   import_playbook: stages/rotation.yml
   vars:
     __rotate_names: [kubernetes, etcd, front_proxy, pools]
+    __cluster_needs_all_nodes: true
 
 - name: Save a backup with the new CAs, if backups are set up
   import_playbook: stages/backup.yml

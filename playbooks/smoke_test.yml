@@ -1,18 +1,11 @@
 ---
 # Tests the cluster with pods, and removes them again: ansible-playbook -i INVENTORY quorate.kubernetes.smoke_test
 # The exit code is 2 if a check fails. --limit chooses the nodes. --check only reads the nodes.
-- name: Check the inventory
-  hosts: localhost:all
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  any_errors_fatal: true
-  tasks:
-    - name: Check the inventory
-      ansible.builtin.import_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: check
-      vars:
-        __cluster_needs: hosts
+- name: Check the inventory, and read the records
+  import_playbook: stages/begin.yml
+  vars:
+    __cluster_lock: false
+    __cluster_needs: hosts
 
 - name: Find a master that can run the test
   import_playbook: stages/reachable_master.yml

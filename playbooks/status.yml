@@ -5,6 +5,7 @@
   import_playbook: stages/begin.yml
   vars:
     __cluster_lock: false
+    __cluster_purpose: report
     __cluster_needs: inventory
 
 - name: Observe the cluster

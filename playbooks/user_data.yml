@@ -1,18 +1,11 @@
 ---
 # Writes the user data with which machines join each pool: ansible-playbook -i INVENTORY quorate.kubernetes.user_data
-# The files are in the folder user_data beside the inventory. No host is contacted.
-- name: Check the inventory
-  hosts: localhost:all
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  any_errors_fatal: true
-  tasks:
-    - name: Check the inventory
-      ansible.builtin.import_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: check
-      vars:
-        __cluster_needs: masters
+# The files are in the folder user_data beside the inventory.
+- name: Check the inventory, and read the records
+  import_playbook: stages/begin.yml
+  vars:
+    __cluster_lock: false
+    __cluster_needs: masters
 
 - name: Write the user data
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.masters') }}"

@@ -22,12 +22,6 @@
         quiet: true
       when: cluster_topology.remote | length > 0
 
-    - name: Compare the CAs with the hosts
-      ansible.builtin.include_role:
-        name: quorate.kubernetes.pki
-        tasks_from: authorities
-        apply: {check_mode: true}
-
     # Keys always come before the snapshot that needs them, so that an interrupted run leaves no snapshot without them.
     - name: Save the CAs and keys in an encrypted archive
       ansible.builtin.import_role:

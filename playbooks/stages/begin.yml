@@ -1,4 +1,5 @@
 ---
+# Every playbook that works with the cluster or its keys begins with this stage. It refuses a checkout that is older than the cluster.
 # With __cluster_lock: false, other runs may work on the cluster meanwhile.
 - name: Check the inventory
   # localhost, so that an inventory without hosts is an error too. all, so that the check also runs with a limit.
@@ -9,7 +10,7 @@
   vars:
     __cluster_updates_records: true
   tasks:
-    - name: Check the inventory, take the lock of the cluster, and read its records
+    - name: Check the inventory, take the lock of the cluster, read its records, and ask its masters
       ansible.builtin.import_role:
         name: quorate.kubernetes.cluster
         tasks_from: lock

@@ -45,6 +45,3 @@
         tasks_from: decide
       vars:
         __cluster_part: survey
-
-- name: Find a reachable master, if the limit of the run leaves out all masters
-  import_playbook: reachable_master.yml

@@ -1,7 +1,4 @@
 ---
-- name: Find the expelled hosts
-  import_playbook: denials.yml
-
 - name: Check the CAs, and find the workers without changes
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
   strategy: ansible.builtin.linear

@@ -23,12 +23,10 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
     _workspace,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _authority,
     _authority_apply,
     _moved_members,
-    _outdated_keys,
     _plan,
     _pool_secrets,
     _rotation,
@@ -80,18 +78,13 @@ class ActionModule(ActionBase):
         _authority.refuse_foreign(store, {name: certificates or {} for name, certificates in hosts.items()})
         denials = _denials.find(task_vars, store)
         denials.refuse([host["name"] for host in topology["hosts"].values()] if denials.unrecorded else ())
-        masters = {name: observed.get(name, {}) for name in topology.get("masters", ())}
         warnings = maker.check()
         if not arguments["restores"]:
             warnings += _folder_owners.check_authorities(store, task_vars, observed, kubeconfig=arguments["kubeconfig"] or "")
-            _pool_secrets.refuse_outdated(store, topology, observed)
         steps = maker.steps()
         if steps:
             _authority_apply.refuse_lost(maker, store, hosts)
             _workspace.refuse(store.directory, task_vars, allowed=arguments["allow_workspace"])
-        if not arguments["restores"]:
-            _outdated_keys.refuse(store, masters)
-            _outdated_keys.refuse_earlier_stage(store, _memory.read().found.rotation["stages"], record=_claim.RECORDS)
         # Before the keys, because a cluster with keys and without a record has the narrow pod network.
         recorded = _scale_record.record(store, topology, apply=not self._task.check_mode)
         if not self._task.check_mode:
@@ -102,8 +95,7 @@ class ActionModule(ActionBase):
         repair = _rotation_repair.plan(_rotation.Rotation(store, settings), _rotation_repair.find(store, topology, members))
         for step in () if self._task.check_mode else repair.steps.values():
             step.do()
-        if any(masters.values()):
-            _memory.confirm(store)
+        _memory.follow(store)
         # What else changes in the folder is either no drift, or shows in the changes of hosts.
         if notes := _preview.notes(task_vars):
             for name in repair.steps:

@@ -23,7 +23,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
     _observation,
     _preview,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _outdated_keys, _plan, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _plan, _x509
 
 MODULE = "quorate.kubernetes.certificates"
 
@@ -75,7 +75,7 @@ class ActionModule(_host_action.HostAction):
             return {"changed": False, "plan": [], **known}
         signing = {c.path: c for c in certificates if any(step.signs and step.path == c.path for step in steps)}
         if signing:
-            _refuse_outdated_files(store, task_vars, renew_only=arguments["renew_only"])
+            _refuse_expelled(store, task_vars)
         for authority in sorted({certificate.authority for certificate in signing.values()}):
             # In check mode on a new cluster the authorities do not exist yet, and nothing is signed.
             if store.exists(authority) or not self._task.check_mode:
@@ -149,13 +149,10 @@ class Wanted:
         return [bundle for bundle in self.trust if bundle.path in paths]
 
 
-def _refuse_outdated_files(store: _authority.AuthorityStore, task_vars: Mapping[str, Any], *, renew_only: bool) -> None:
-    """The checks of the module authorities, which renew_certificates does not run. Only a restore may sign with older CAs, and it is no renewal."""
+def _refuse_expelled(store: _authority.AuthorityStore, task_vars: Mapping[str, Any]) -> None:
+    """The check of the module authorities, which renew_certificates does not run."""
     host, topology = task_vars.get("inventory_hostname", ""), task_vars.get("cluster_topology") or {}
     _denials.find(task_vars, store).refuse([(topology.get("hosts") or {}).get(host, {}).get("name", host)])
-    if renew_only:
-        masters = _observation.of_hosts(topology.get("masters") or (), task_vars.get("hostvars") or {}, run=_observation.run_of(task_vars))
-        _outdated_keys.refuse(store, masters)
 
 
 def _note(notes: _preview.Notes, wanted: Wanted, store: _authority.AuthorityStore, *, retired: Sequence[str]) -> None:

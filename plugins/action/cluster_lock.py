@@ -8,9 +8,8 @@ from __future__ import annotations
 import contextlib
 import secrets
 import shutil
-import signal
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from typing import Any
 
 from ansible.errors import AnsibleError
@@ -36,24 +35,6 @@ READ_SECONDS = 15
 RELEASE_SECONDS = 10
 
 
-class NoAnswer(BaseException):
-    """A host keeps the connection open, but does not answer. It is no Exception, because connections retry after those."""
-
-
-@contextlib.contextmanager
-def _at_most(seconds: int) -> Iterator[None]:
-    def interrupt(*_signal: object) -> None:
-        raise NoAnswer
-
-    # The keyword timeout of a task uses this signal too.
-    handler, left = signal.signal(signal.SIGALRM, interrupt), signal.alarm(seconds)
-    try:
-        yield
-    finally:
-        signal.alarm(left)
-        signal.signal(signal.SIGALRM, handler)
-
-
 def _lacks_majority(folder: _folder.Folder) -> str:
     """Which hosts the run lacks for a majority; empty if it has one."""
     hosts, missing = folder.hosts(), folder.missing()
@@ -61,6 +42,11 @@ def _lacks_majority(folder: _folder.Folder) -> str:
         return ""
     causes = "; ".join(f"{host}: {cause.rstrip('.')}" for host, cause in missing.items())
     return f"This run holds the lock of the cluster on only {len(hosts) - len(missing)} of {len(hosts)} masters and members of etcd ({causes})."
+
+
+def _note_silence(host: str, answer: _claim.Answer) -> None:
+    with _memory.changing() as memory:
+        memory.silent[host] = answer.cause
 
 
 class ActionModule(_host_action.HostAction):
@@ -88,40 +74,51 @@ class ActionModule(_host_action.HostAction):
         # The playbook heal asks again, with other members.
         folder.begin(claim, hosts=cluster.lock)
         if folder.keeper(host).exists():
-            return {"enough": bool(claim.workers)}
+            return {"enough": bool(claim.workers) and host in _memory.read().with_records}
         self._use_pipelining()
         answer, asked = self._wait_for_claim(claim, host=host)
         folder.answered(host, answer, asked=asked)
         # It is not asked again, because it may have refused a password.
         if answer.cause:
+            _note_silence(host, answer)
             return {"enough": False, "warnings": [f"The lock of the cluster was not taken on {host}: {answer.cause.rstrip('.')}."]}
         document = _document.verified(answer.records, secrets=_memory.read().secrets)
         records = answer.records if document or not answer.records else None
-        _keeper.Keeper(claim, host=host, folder=folder, ask=self._ask, records=records).start(process=_run_lock.this_run())
-        return {"enough": bool(claim.workers), **self._follow(document, arguments, task_vars)}
+        _keeper.Keeper(claim, host=host, folder=folder, ask=self._ask, join=_memory.joined, records=records).start(
+            process=_run_lock.this_run()
+        )
+        # An empty host has no records, so a run on workers goes on to the next one.
+        return {"enough": bool(claim.workers and document), **self._follow(answer, arguments, task_vars)}
 
     def _read(self, _lock: _folder.Folder, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """A run stores new records on every host that it reaches, so a majority is enough."""
+        """A run stores new records on every host that it reaches, so a majority of hosts with records is enough."""
         hosts, memory, result = _run_plan.current(task_vars).cluster.lock, _memory.read(), {}
-        if not memory.secrets or 2 * len(set(memory.answered).intersection(hosts)) > len(hosts):
+        if not memory.secrets or 2 * len(set(memory.with_records).intersection(hosts)) > len(hosts):
             return {}
-        if arguments["host"] not in memory.answered:
+        if arguments["host"] not in {*memory.with_records, *memory.silent}:
             self._use_pipelining()
             answer = self._ask(_claim.script(_claim.Claim("", {}), "read"), seconds=READ_SECONDS)
-            if not answer.cause:
-                result = self._follow(_document.verified(answer.records, secrets=memory.secrets), arguments, task_vars)
+            if answer.cause:
+                _note_silence(arguments["host"], answer)
+            else:
+                result = self._follow(answer, arguments, task_vars)
         return {"enough": False, **result}
 
-    def _follow(self, document: _document.Document | None, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+    def _follow(self, answer: _claim.Answer, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Bring the records of the control node up to those of a host."""
-        document, directory = document or _document.Document(), task_vars["cluster_topology"]["directory"]
-        update = _files.update(directory, document.records, source="the cluster")
+        host, directory = arguments["host"], task_vars["cluster_topology"]["directory"]
+        document = _document.verified(answer.records, secrets=_memory.read().secrets)
+        update = _files.update(directory, document.records if document else {}, source="the cluster")
         with _memory.changing() as memory:
-            memory.found = _document.merged(memory.found, document)
-            memory.answered.append(arguments["host"])
+            memory.silent.pop(host, None)
             memory.is_outdated |= bool(update.changed)
+            if document:
+                memory.found = _document.merged(memory.found, document)
+                memory.with_records.append(host)
+            elif answer.records:
+                memory.unverified.append(host)
         if update.changed:
-            said = f"{arguments['host']} has a newer {', '.join(update.changed)}. {directory} is up to date now."
+            said = f"{host} has a newer {', '.join(update.changed)}. {directory} is up to date now."
             if not arguments["update"]:
                 raise _decision.Refused(f"{said} Nothing else was changed. Run again.")
             self._display.display(said)
@@ -148,9 +145,9 @@ class ActionModule(_host_action.HostAction):
 
     def _ask(self, script: bytes, *, seconds: int = ANSWER_SECONDS) -> _claim.Answer:
         try:
-            with _at_most(seconds):
+            with _host_action.at_most(seconds):
                 done = _host_action.connected(self, lambda: self._low_level_execute_command("sh", in_data=script), variables={})
-        except NoAnswer:
+        except _host_action.NoAnswer:
             return _claim.Answer(cause=f"it has not answered within {seconds} s")
         except (AnsibleError, OSError) as error:
             return _claim.Answer(cause=one_line(str(error)) or "it is unreachable")

@@ -5,13 +5,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import contextlib
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
     _arguments,
     _component_definitions,
@@ -19,9 +20,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
     _pool_definitions,
     _pool_settings,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _tokens
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _objects, _program
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _memory
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "certificate_days": {"type": "int", "default": 7},
@@ -54,6 +57,8 @@ class ActionModule(ActionBase):
             except ERRORS as error:
                 return {**result, "failed": True, "msg": f"The pools were not changed: {error}"}
             given.update(objects=objects, record="pools")
+        if not self._task.check_mode:
+            _record_tokens(task_vars.get("cluster_topology") or {}, former=arguments["former"])
         applied = _ansible.other_action(self, MANIFESTS, module=MANIFESTS, arguments=given).run(task_vars=task_vars)
         return {**result, **applied, "revisions": revisions}
 
@@ -71,3 +76,15 @@ class ActionModule(ActionBase):
             objects += _objects.of_pool(pool, token=token, definition=definition, agent=agent)
             revisions[pool] = _objects.revision(definition, agent)
         return objects, revisions
+
+
+def _record_tokens(topology: Mapping[str, Any], *, former: Sequence[str]) -> None:
+    """Note which tokens end, before they do. The next version of a deleted pool is one after that which the witnesses have."""
+    folder = topology.get("directory", "")
+    heard = [one["pools"].get("token_versions", {}) for one in _memory.read().heard if one["host"] in topology["masters"]]
+    deleted = {pool: 1 + max([1, *(one.get(pool, 1) for one in heard)]) for pool in former}
+    versions = deleted or {name: pool["token_version"] for name, pool in topology["pools"].items()}
+    # A read-only folder has to keep working. The masters still know the versions of their pools.
+    with contextlib.suppress(_local.LocalError):
+        if folder and (text := _tokens.raised(old := _files.read(folder, _tokens.FILE), versions)) != old:
+            _files.write(folder, _tokens.FILE, text)

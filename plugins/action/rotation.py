@@ -16,13 +16,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _mo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _folder_owners, _observation, _workspace
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _authority,
     _authority_apply,
     _host_files,
-    _outdated_keys,
-    _pool_secrets,
     _rotation,
     _rotation_progress,
     _rotation_repair,
@@ -83,15 +80,12 @@ class ActionModule(ActionBase):
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
         # Before the first change: for an expired CA in an outdated copy, the run would stop a healthy etcd. The module authorities warns later.
         _authority.refuse_foreign(store, {host: one.get("certificates") or {} for host, one in observed.items()})
-        _outdated_keys.refuse(store, {host: observed[host] for host in topology["masters"]})
-        _outdated_keys.refuse_earlier_stage(store, _memory.read().found.rotation["stages"], record=_claim.RECORDS)
         _folder_owners.check_authorities(store, task_vars, observed)
         _workspace.refuse(store.directory, task_vars, allowed=arguments["allow_workspace"])
         settings = _authority_apply.Settings(passphrase=arguments["passphrase"], days=arguments["days"], key_type=arguments["key_type"])
         rotation = _rotation.Rotation(store, settings, expired=_without_renewal(store, observed.values()))
         # New pools get their CA later in this run.
         has_pools = bool(topology.get("pools")) and store.exists(_model.POOLS)
-        _pool_secrets.refuse_outdated(store, topology, observed)
         stage, names = arguments["stage"], [name for name in arguments["names"] if name != _model.POOLS or has_pools]
         cut_off = _rotation_repair.find(store, topology, observed) if stage == _rotation.ADD else []
         repair = self._repair(_rotation_repair.plan(rotation, cut_off), accept_downtime=arguments["accept_downtime"])
@@ -109,7 +103,7 @@ class ActionModule(ActionBase):
         if stage == END:
             if not self._task.check_mode:
                 rotation.end(due)
-                _memory.confirm(store)
+                _memory.follow(store)
             nothing = {"changed": False, "rotated": [], "expired": [], "plan": [], "postponed": "", "next": {}}
             return {**nothing, "ended": [] if self._task.check_mode else due, **_notes(behind, warnings)}
         expired = [name for name in names if rotation.has_expired(name)]

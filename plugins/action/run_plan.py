@@ -16,6 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _identity
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model
 
 
@@ -39,7 +40,9 @@ class Run:
     def survey(self, plan: _model.Plan) -> _model.Plan:
         found = _observation.of_hosts(self._task_vars["ansible_play_hosts"], self._hostvars, run=self._topology["run"])
         observations = {name: one for name, one in found.items() if one}
-        survey = _decide.survey(self._topology, observations, connected=self._arguments["connected"])
+        # Tasks that change nodes run on a master, because a worker must not get a certificate that may change other nodes.
+        witnesses = [] if observations.keys() & set(self._topology["masters"]) else _memory.read().masters
+        survey = _decide.survey(self._topology, observations, connected=[*self._arguments["connected"], *witnesses])
         found_addresses = self._identify(observations) if self._arguments["identify"] else {}
         changes = bool(found_addresses or survey.abilities)
         return dataclasses.replace(plan, survey=dataclasses.replace(survey, found_addresses=found_addresses, changes_topology=changes))

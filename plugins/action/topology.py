@@ -40,6 +40,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._mod
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._topology import problems, topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _run_lock
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _checkout
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "abilities": {"type": "list", "elements": "str", "default": []},
@@ -151,6 +152,7 @@ class ActionModule(ActionBase):
             _inventory_records.record_addresses(inventory, folder=folder)
         with _memory.changing() as memory:
             memory.is_outdated, memory.secrets = bool(unknown), _memory.secrets_of(store) if store else []
+            memory.keys = dataclasses.asdict(_checkout.keys(store)) if store else {}
         places = {"directory": folder, "inventory_directory": beside, "remote": remote}
         # Cached facts of earlier runs have another ID and are ignored.
         fact = {**topology(inventory).as_fact(), **places, "run": arguments["run"] or uuid.uuid4().hex}

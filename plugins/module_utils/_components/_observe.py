@@ -82,7 +82,7 @@ def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]], dige
             "recorded": list(record.get("files", [])),
             "replaced": record.get("replaced", ""),
             "reloaded": record.get("reloaded", ""),
-            "named_keys": _named_keys(record.get("files", [])),
+            "named_keys": named_keys(record.get("files", [])),
             "altered": [path for path in record.get("files", []) if _is_altered(files[path], record.get("digests", {}).get(path))],
             "drift": _drift.of(name, record) if record and states[f"{name}.service"].active == "active" else [],
         }
@@ -93,7 +93,7 @@ def _is_altered(found: Mapping[str, Any] | None, digest: str | None) -> bool:
     return found is None or digest not in (None, found["digest"])
 
 
-def _named_keys(paths: Iterable[str]) -> list[str]:
+def named_keys(paths: Iterable[str]) -> list[str]:
     """The names of the keys and the digests of the CA bundles in the files of a component, in their order. They are no secrets."""
     texts = {path: (_files.read_file(path) or b"").decode("utf-8", "replace") for path in paths if path in KEY_NAMES}
     return list(dict.fromkeys(name for path, text in texts.items() for name in re.findall(KEY_NAMES[path], text)))

@@ -55,6 +55,16 @@ def policies(server: str) -> list[str] | None:
     return [f"{one['metadata']['namespace']}/{one['metadata']['name']}" for one in found]
 
 
-def _as_controller(server: str) -> _client.Client:
+def node_addresses(server: str, *, selector: str, timeout: float = _http.ANSWER_SECONDS) -> dict[str, str] | None:
+    """The first internal address of each Node that a label selector matches. None if no API server responds."""
+    try:
+        found = _as_controller(server, timeout=timeout).collection(_client.NODES.path(), query={"labelSelector": selector})
+    except (_host.HostError, _client.KubernetesError):
+        return None
+    addresses = {one["metadata"]["name"]: one.get("status", {}).get("addresses") or () for one in found}
+    return {name: next((one["address"] for one in own if one["type"] == "InternalIP"), "") for name, own in addresses.items()}
+
+
+def _as_controller(server: str, *, timeout: float = _http.ANSWER_SECONDS) -> _client.Client:
     context = _http.tls_context(ca=KUBERNETES_CA, certificate=CONTROLLER_CERTIFICATE, key=CONTROLLER_KEY)
-    return _client.Client(server, context=context, timeout=_http.ANSWER_SECONDS, patience=0)
+    return _client.Client(server, context=context, timeout=timeout, patience=0)

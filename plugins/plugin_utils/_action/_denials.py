@@ -8,7 +8,6 @@ Only masters are believed. A compromised worker could otherwise lock other hosts
 
 from __future__ import annotations
 
-import base64
 import dataclasses
 import time
 from collections.abc import Collection, Iterable, Mapping
@@ -19,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _authorization
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 
 AUTHORITY = "kubernetes"
 LIFT = f"To lift a denial, write its line into {_expulsion.FILE} with the current time as its end"
@@ -66,7 +66,7 @@ def find(variables: Mapping[str, Any], store: _authority.AuthorityStore, *, file
     topology, hostvars, now = variables.get("cluster_topology") or {}, variables.get("hostvars") or {}, time.time()
     masters = topology.get("masters") or ()
     observed = _observation.of_hosts(masters, hostvars, run=_observation.run_of(variables)).values()
-    texts = [*files, _outside_the_limit(variables), *((one.get("contents") or {}).get(_authorization.PATH) or "" for one in observed)]
+    texts = [*files, *_of_witnesses(masters), *((one.get("contents") or {}).get(_authorization.PATH) or "" for one in observed)]
     denied = [one for text in texts for one in _authorization.denials(text)]
     folder = str(topology.get("directory") or "")
     of_topology = _expulsion.parse("\n".join((topology.get("expelled") or {}).values()))
@@ -77,12 +77,9 @@ def find(variables: Mapping[str, Any], store: _authority.AuthorityStore, *, file
     return Denials(folder, {one.host: str(one) for one in valid}, tuple(unrecorded))
 
 
-def _outside_the_limit(variables: Mapping[str, Any]) -> str:
-    """The authorization file that the stage denials has read from a master, in a run that observes none."""
-    try:
-        return base64.b64decode((variables.get("__denials_read") or {}).get("content") or "").decode("utf-8", "replace")
-    except (TypeError, ValueError):
-        return ""
+def _of_witnesses(masters: Collection[str]) -> list[str]:
+    """The authorization files of the masters that the run has asked, also outside its limit."""
+    return [one["authorization"] for one in _memory.read().heard if one["host"] in masters]
 
 
 def _times(store: _authority.AuthorityStore, *, now: float) -> dict[str, str]:

@@ -6,7 +6,8 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Callable, Mapping
+import signal
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any, ClassVar
 
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
@@ -69,6 +70,26 @@ class HostAction(ActionBase):
                 f"Unset ANSIBLE_KEEP_REMOTE_FILES, and use a connection and a become method that can pipeline, such as ssh with sudo (now: "
                 f"{self._connection.transport}{' with ' + self._connection.become.name if self._connection.become else ''})."
             )
+
+
+class NoAnswer(BaseException):
+    """A host keeps the connection open, but does not answer. It is no Exception, because connections retry after those."""
+
+
+@contextlib.contextmanager
+def at_most(seconds: int) -> Iterator[None]:
+    """Raise L(NoAnswer) in a block that takes longer."""
+
+    def interrupt(*_signal: object) -> None:
+        raise NoAnswer
+
+    # The keyword timeout of a task uses this signal too.
+    handler, left = signal.signal(signal.SIGALRM, interrupt), signal.alarm(seconds)
+    try:
+        yield
+    finally:
+        signal.alarm(left)
+        signal.signal(signal.SIGALRM, handler)
 
 
 def connected(action: ActionBase, work: Callable[[], dict[str, Any]], *, variables: Mapping[str, Any]) -> dict[str, Any]:

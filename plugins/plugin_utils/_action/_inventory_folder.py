@@ -17,7 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
 
 # What runs leave in the folder of a cluster.
-STATE = ("pki", "admin.kubeconfig", "artifacts.lock.txt", "etcd_replaced.txt", "expelled_hosts.txt", "node_addresses.txt", ".quorate-run")
+STATE = ("pki", "admin.kubeconfig", *_revision.SUBJECTS, ".quorate-run")
 
 VARIABLE = "cluster_state_directory"
 OWN_PLACES = {"pki": "pki_directory", _revision.PINS: "artifacts_lock_file"}

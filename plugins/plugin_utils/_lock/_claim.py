@@ -70,7 +70,11 @@ claim() {
         fi
     done
     [ "$verb" = renew ] || show
-    save "$document" "$records" && echo records saved
+    if [ -n "$compares" ] && [ "$(cat "$records" 2>/dev/null)" != "$former" ]; then
+        show
+    else
+        save "$document" "$records" && echo records saved
+    fi
     mkdir -p "$claims" && printf '%s\\n' "$now" "$holder" "$hosts" >"$claims/.$run" && mv "$claims/.$run" "$claims/$run" && echo claim granted
 }
 umask 077
@@ -110,14 +114,21 @@ class Answer:
     records: str = ""
 
 
-def script(claim: Claim, verb: Verb = "take", *, record: Mapping[str, Any] | None = None, document: str = "") -> bytes:
-    """The input for C(sh). It also stores the record of the run and the document with the records of the cluster, if the host belongs to one."""
+def script(
+    claim: Claim, verb: Verb = "take", *, record: Mapping[str, Any] | None = None, document: str = "", former: str | None = None
+) -> bytes:
+    """The input for C(sh). It also stores the record of the run and the document with the records of the cluster, if the host belongs to one.
+
+    With C(former), the host stores the document only in place of this one. Otherwise it returns the one that it has.
+    """
     values = {
         "verb": verb,
         "claims": DIRECTORY,
         "history": _history_files.DIRECTORY,
         "records": RECORDS,
         "document": document,
+        "compares": "yes" if document and former is not None else "",
+        "former": former if document and former else "",
         "life": str(LIFE_SECONDS),
         "run": claim.run,
         "holder": json.dumps(claim.holder),

@@ -25,14 +25,16 @@ PROCESS_POLL_SECONDS = 0.5
 
 Ask = Callable[[bytes], _claim.Answer]
 """Has the host run a script."""
+Join = Callable[[str, str], str]
+"""Makes one document of that which the run offers, and that which the host has."""
 
 
 class Keeper:
     """Keeps the claim on one host."""
 
-    def __init__(self, claim: _claim.Claim, *, host: str, folder: _folder.Folder, ask: Ask, records: str | None) -> None:
+    def __init__(self, claim: _claim.Claim, *, host: str, folder: _folder.Folder, ask: Ask, join: Join, records: str | None) -> None:
         """C(records) is the document that the host has. It is None if the keys of this run have not signed it."""
-        self._claim, self._host, self._folder, self._ask = claim, host, folder, ask
+        self._claim, self._host, self._folder, self._ask, self._join = claim, host, folder, ask, join
         self._records, self._offer_time = records, 0
         self._terminated = False
 
@@ -65,9 +67,14 @@ class Keeper:
     def _keep(self, events: IO[bytes], *, runs: Callable[[], bool]) -> None:
         while self._sleep(events, runs=runs):
             asked, document = time.time(), self._new_document()
-            answer = self._ask(_claim.script(self._claim, "renew", record=self._record(events, over=False), document=document))
+            # Only runs on workers share a host with other runs.
+            former, record = self._records if self._claim.workers else None, self._record(events, over=False)
+            answer = self._ask(_claim.script(self._claim, "renew", record=record, document=document, former=former))
             if answer.records == _claim.SAVED:
                 self._records = document
+            elif answer.records and answer.records != self._records:
+                # Another run has stored its records first. So the offer counts as new.
+                self._records, self._offer_time = answer.records, 0
             with contextlib.suppress(OSError):  # the run may have ended meanwhile
                 self._folder.answered(self._host, answer, asked=asked)
                 self._folder.saw_offer(self._host, self._offer_time)
@@ -76,8 +83,10 @@ class Keeper:
     def _new_document(self) -> str:
         """What the run offers, unless the host has it already."""
         self._offer_time, offer = self._folder.offer_time(), self._folder.offered()
-        is_new = offer and offer["document"] != self._records and (self._records is not None or offer["replaces_foreign"])
-        return str(offer["document"]) if is_new else ""
+        if not offer or (self._records is None and not offer["replaces_foreign"]):
+            return ""
+        document = self._join(offer["document"], self._records) if self._claim.workers and self._records else str(offer["document"])
+        return document if document != self._records else ""
 
     def _sleep(self, events: IO[bytes], *, runs: Callable[[], bool]) -> bool:
         """Wait for the next renewal, or for new records. Returns False as soon as the run is over."""

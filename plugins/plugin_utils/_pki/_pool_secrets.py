@@ -48,7 +48,8 @@ def kubelet_bundle(store: _authority.AuthorityStore) -> str:
     return store.trusted("kubernetes") + store.trusted(POOLS)
 
 
-def _token_key(store: _authority.AuthorityStore) -> str:
+def token_key(store: _authority.AuthorityStore) -> str:
+    """Digest of the key that tokens are derived from. Empty if there is none."""
     key = store.read_key(_authority.TOKEN_KEY)
     return _x509.public_digest(key.public_key()) if key else ""
 
@@ -57,7 +58,7 @@ def record(store: _authority.AuthorityStore, pools: Mapping[str, Mapping[str, An
     """The content of C(RECORD). It has no secrets."""
     content = {
         "token_versions": {name: int(pool["token_version"]) for name, pool in pools.items()},
-        "token_key": _token_key(store),
+        "token_key": token_key(store),
         "trusted": [_x509.fingerprint(one) for one in store.trusted_certificates(POOLS)],
     }
     return json.dumps(content, indent=2, sort_keys=True) + "\n"
@@ -71,26 +72,3 @@ def recorded(observation: Mapping[str, Any]) -> dict[str, Any]:
         return {"token_versions": versions, "token_key": str(found["token_key"]), "trusted": [str(one) for one in found["trusted"]]}
     except (ValueError, KeyError, TypeError, AttributeError):
         return {}
-
-
-def refuse_outdated(store: _authority.AuthorityStore, topology: Mapping[str, Any], observed: Mapping[str, Mapping[str, Any]]) -> None:
-    """Fail if this copy of the inventory would cut the nodes of pools off, or make a replaced token valid again."""
-    pools = topology.get("pools") or {}
-    for master in topology["masters"] if pools else ():
-        if not (found := recorded(observed.get(master, {}))):
-            continue
-        issuer = store.issuer(POOLS)
-        former = {_x509.fingerprint(one) for one in store.certificates(f"{POOLS}/{_authority.FORMER}")}
-        # The replacement of an expired CA signs before masters trust it.
-        knows = issuer and (issuer.fingerprint in found["trusted"] or former.issuperset(found["trusted"]))
-        if not knows or _token_key(store) != found["token_key"]:
-            raise _authority.AuthorityError(
-                f"Nothing was changed. {store.path(POOLS)} lacks the CA or the key for tokens that {master} has, so the pools would be cut off. Your copy of "
-                f"pki may be outdated: get the current one. If it is lost, delete {RECORD} on all masters, run site, and replace the machines."
-            )
-        for name, version in found["token_versions"].items():
-            if name in pools and pools[name]["token_version"] < version:
-                raise _authority.AuthorityError(
-                    f"Nothing was changed. The pool {name} has token_version {pools[name]['token_version']} in the inventory, but {version} on {master}. "
-                    f"A replaced token would be valid again. Your copy of the inventory may be outdated. Set token_version to {version}."
-                )

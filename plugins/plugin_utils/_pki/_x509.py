@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import datetime
+import functools
 import hashlib
 import ipaddress
 from collections.abc import Iterable, Sequence
@@ -110,6 +111,7 @@ def is_encrypted(pem: bytes) -> bool:
     return b"BEGIN ENCRYPTED PRIVATE KEY" in pem or b"Proc-Type: 4,ENCRYPTED" in pem
 
 
+@functools.lru_cache  # to decrypt a key takes long, on purpose
 def read_private_key(pem: bytes, passphrase: str = "") -> PrivateKey:
     """Read a key from PEM. The error contains only the cause, because the caller knows the file."""
     if is_encrypted(pem) and not passphrase:

@@ -38,9 +38,11 @@ class Document:
 
 def merged(*documents: Document) -> Document:
     """The newest of each part."""
-    texts = sorted((item for one in documents for item in one.records.items()), key=lambda item: _revision.of(item[1]))
+    records: dict[str, str] = {}
+    for name, text in (item for one in documents for item in one.records.items()):
+        records[name] = _revision.merged(name, records.get(name, text), text)
     return Document(
-        records=dict(texts),
+        records=records,
         rotation=max((one.rotation for one in documents), key=lambda one: one["number"]),
         backup=max((one.backup for one in documents), key=lambda one: one["time"]),
         drill={

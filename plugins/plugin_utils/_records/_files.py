@@ -14,13 +14,13 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._pla
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import time_stamp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _expulsion, _record, _replacement
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _expulsion, _record, _replacement, _tokens
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _run_lock
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
 
 PARSERS: Mapping[str, Callable[[str], object]] = {
     _revision.PINS: lambda text: _pins.parse_lock(text, _revision.PINS),
-    **{kind.FILE: kind.parse for kind in (_addresses, _expulsion, _replacement)},
+    **{kind.FILE: kind.parse for kind in (_addresses, _expulsion, _replacement, _tokens)},
 }
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: what a run knows about the records of its cluster.
+"""Private to quorate.kubernetes: what a run knows about the records of its cluster, and what witnesses have said about its checkout.
 
 Each task is a process of its own, so this is a file in the private temporary folder that Ansible deletes at the end of the run.
 """
@@ -19,6 +19,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation, _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _checkout
 
 
 @dataclasses.dataclass
@@ -28,16 +29,32 @@ class Memory:
     Attributes:
         secrets: of the key for tokens and of the former one. Each verifies a document. Empty if there are no keys yet.
         found: the documents of the hosts, merged.
-        answered: the hosts that have returned their document, or that they have none.
+        with_records: the hosts that have returned one of these documents.
+        unverified: the hosts that have returned another document.
+        silent: why a host has not answered.
         is_outdated: whether records have changed since the topology was computed.
-        checked: whether masters have shown that pki is that of this cluster, and current.
+        keys: what pki has, see C(_witness/_checkout.py).
+        heard: what witnesses have said, see C(_witness/_testimony.py).
+        heard_for: the ID of the claim under which they were heard.
+        masters: those among them that can act for the run.
+        outdated: what they have said against the checkout, although the run goes on. See C(_witness/_finding.py).
+        is_new: whether they have shown that there is no cluster yet.
+        checked: whether they have shown that pki is that of this cluster, and current.
         stages: the unfinished rotations of pki, if it was checked.
     """
 
     secrets: list[str] = dataclasses.field(default_factory=list)
     found: _document.Document = dataclasses.field(default_factory=_document.Document)
-    answered: list[str] = dataclasses.field(default_factory=list)
+    with_records: list[str] = dataclasses.field(default_factory=list)
+    unverified: list[str] = dataclasses.field(default_factory=list)
+    silent: dict[str, str] = dataclasses.field(default_factory=dict)
     is_outdated: bool = False
+    keys: dict[str, Any] = dataclasses.field(default_factory=dict)
+    heard: list[dict[str, Any]] = dataclasses.field(default_factory=list)
+    heard_for: str = ""
+    masters: list[str] = dataclasses.field(default_factory=list)
+    outdated: list[dict[str, str]] = dataclasses.field(default_factory=list)
+    is_new: bool = False
     checked: bool = False
     stages: Mapping[str, Any] = dataclasses.field(default_factory=dict)
 
@@ -58,10 +75,19 @@ def secrets_of(store: _authority.AuthorityStore) -> list[str]:
     return found
 
 
-def confirm(store: _authority.AuthorityStore) -> None:
-    """Note that masters have shown these CAs and keys to be current."""
+def follow(store: _authority.AuthorityStore) -> None:
+    """Note what the run itself has changed in pki. The CAs of a new cluster are current from now on."""
     with changing() as memory:
-        memory.secrets, memory.checked, memory.stages = secrets_of(store), True, _rotation.progress(store)
+        keys = _checkout.keys(store)
+        memory.secrets, memory.keys, memory.stages = secrets_of(store), dataclasses.asdict(keys), keys.stages
+        memory.checked |= memory.is_new
+
+
+def joined(offered: str, stored: str) -> str:
+    """The document that a run offers, with what another run has stored on a host meanwhile."""
+    memory = read()
+    own, other = (_document.verified(text, secrets=memory.secrets) for text in (offered, stored))
+    return dataclasses.replace(memory, found=_document.merged(own, other)).signed() if own and other else offered
 
 
 def read() -> Memory:

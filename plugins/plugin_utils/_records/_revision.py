@@ -4,6 +4,7 @@
 """Private to quorate.kubernetes: tells an edited record from an outdated one.
 
 A comment in each record names the revision that it is based on. It stays in the file, so it is also right after Git has brought back an old version.
+It also names the last revisions before. They tell a later revision from one that another run has made side by side.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ import re
 from collections.abc import Callable, Mapping
 from typing import NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _expulsion, _replacement
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _expulsion, _replacement, _tokens
 
 PINS = "artifacts.lock.txt"
 
@@ -22,10 +23,14 @@ SUBJECTS: Mapping[str, Callable[[list[str]], list[str]]] = {
     _addresses.FILE: lambda words: words[:1],
     _expulsion.FILE: lambda words: words[:4],
     _replacement.FILE: lambda words: words,
+    _tokens.FILE: lambda words: words[:1],
 }
 """The records, and which words of a line say what it is about."""
 
 MARK = re.compile(r"^# Revision (\d{1,9}) \(([0-9a-f]{8})\).*\n?", re.MULTILINE)
+EARLIER = re.compile(r"^# Revision \d.* It follows (.*)\.", re.MULTILINE)
+REMEMBERED = 5
+"""So many numbers of earlier revisions are named."""
 
 
 class Revision(NamedTuple):
@@ -52,15 +57,23 @@ def advanced(text: str) -> str:
     """The record as the next revision, if it was edited."""
     if not is_edited(text):
         return text
-    return f"# Revision {of(text).number + 1} ({_digest(text)}) of this record in the cluster. Keep this line.\n{MARK.sub('', text)}"
+    number = of(text).number + 1
+    earlier = ", ".join(f"{one.number} {one.digest}" for one in sorted(_lineage(text)) if one.digest and one.number >= number - REMEMBERED)
+    mark = f"# Revision {number} ({_digest(text)}) of this record in the cluster. Keep this line."
+    return f"{mark}{earlier and f' It follows {earlier}.'}\n{MARK.sub('', text)}"
 
 
 def updated(name: str, *, ours: str, theirs: str) -> str:
-    """Our copy of a record, if it is based on theirs or on a later one. Otherwise theirs, with the lines that only we have added."""
-    own, other = of(ours), of(theirs)
-    if ours and (own == other or own.number > other.number):
+    """Our copy of a record, if it is based on theirs or on a later one. Otherwise theirs, with the lines that only we have added.
+
+    Of two revisions that were made side by side, no line is lost. The result has the comments of both, so it is based on both.
+    """
+    if ours and _is_based_on(ours, of(theirs)):
         return ours
-    subject, has_news = SUBJECTS[name], is_edited(ours) or own.number == other.number
+    side_by_side = not _is_based_on(theirs, of(ours))
+    if side_by_side and of(ours).number > of(theirs).number:
+        ours, theirs = theirs, ours
+    subject, has_news = SUBJECTS[name], is_edited(ours) or side_by_side
     known = {tuple(subject(line.split())) for line in entries(theirs)}
     kept = [
         line
@@ -69,7 +82,28 @@ def updated(name: str, *, ours: str, theirs: str) -> str:
         # Our inventory may not have that replacement yet.
         if tuple(subject(entry.split())) not in known and (has_news or entry in _replacement.settled(theirs))
     ]
-    return "".join(f"{line}\n" for line in (*theirs.splitlines(), *kept))
+    marks = [found[0].rstrip("\r\n") for found in MARK.finditer(ours) if side_by_side]
+    return "".join(f"{line}\n" for line in (*marks, *theirs.splitlines(), *kept))
+
+
+def merged(name: str, one: str, other: str) -> str:
+    """The later one of two stored revisions, or a new revision with the lines of both. A record of a later version of the collection is not read."""
+    earlier, later = sorted((one, other), key=lambda text: (of(text), len(_lineage(text)), text))
+    if name not in SUBJECTS or _is_based_on(later, of(earlier)):
+        return later
+    return advanced(updated(name, ours=earlier, theirs=later))
+
+
+def _lineage(text: str) -> set[Revision]:
+    """The revisions that a record is known to be based on."""
+    named = [*MARK.findall(text), *re.findall(r"\b(\d{1,9}) ([0-9a-f]{8})\b", " ".join(EARLIER.findall(text)))]
+    return {Revision(int(number), digest) for number, digest in named} or {Revision()}
+
+
+def _is_based_on(text: str, revision: Revision) -> bool:
+    """A revision that is older than all that the record names counts as one of them."""
+    lineage = _lineage(text)
+    return revision in lineage or revision.number < min(lineage).number
 
 
 def _digest(text: str) -> str:

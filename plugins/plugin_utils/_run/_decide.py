@@ -22,6 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _po
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model
 
 SHOWN_STEPS = 50
+ASKED_WORKERS = 3
 LEFT_OUT_SHARE = 10
 """A run goes on without one in so many workers. If more fail, the cause is likely one that all have."""
 
@@ -32,9 +33,11 @@ Observation = Mapping[str, Any]
 def cluster(topology: Topology, groups: Mapping[str, Sequence[str]], *, leaves_out: bool = False) -> _model.Cluster:
     needed = {*topology["masters"], *topology["etcd"], *topology["etcd_spares"]}
     only_workers = [name for name in topology["nodes"] if name not in needed]
+    lock = list(dict.fromkeys([*topology["masters"], *topology["etcd"]]))
     return _model.Cluster(
         only_workers=only_workers,
-        lock=list(dict.fromkeys([*topology["masters"], *topology["etcd"]])),
+        lock=lock,
+        witnesses=[*lock, *only_workers[:ASKED_WORKERS]],
         may_leave_out=len(only_workers) // LEFT_OUT_SHARE if leaves_out else 0,
         hosts=list(topology["in_use"]),
         with_remote=list(topology["in_use"]) if topology.get("remote") else [],

@@ -28,6 +28,7 @@ class Cluster:
     nodes: Hosts = ()
     only_workers: Hosts = ()  # no masters, members or spares
     lock: Hosts = ()  # masters, then other members; all runs claim them in this order, so one of two that race gets all
+    witnesses: Hosts = ()  # the same, then some workers, which can tell that a cluster has run if all of those are empty
     may_leave_out: int = 0  # so many of them may fail without stopping the run
     inventory: Hosts = ()  # also unused spares and replaced members
     with_remote: Hosts = ()  # the same as hosts, if the cluster has a remote

@@ -54,6 +54,10 @@ cluster_state_directory: ""
 # Whether a run restarts members of etcd and API servers only while it holds the lock on a majority of the masters and members.
 cluster_lock_majority: true
 
+# Masters and members of etcd that are lost for good. A run then goes on although the inventory lacks them, or although no master can confirm that
+# the inventory and pki are up to date. Set it for one run only. See docs/howto/team.md.
+cluster_lost_hosts: []
+
 # A folder that rclone reaches, such as BUCKET/production. It keeps the CAs, keys, records and backups of the cluster. See docs/howto/remote.md.
 cluster_remote: ""
 

@@ -30,6 +30,7 @@ argument_specs:
         description:
           - IPv4 network of the pods. Each node gets a /24 of it.
           - Without this variable a new cluster gets 10.244.0.0/14, which has room for 1,024 nodes, unless that conflicts with the inventory.
+            The default shown is that of older clusters.
         type: str
         default: 10.244.0.0/16
       cluster_size:
@@ -71,6 +72,14 @@ argument_specs:
           - How many runs the playbook C(history) lists.
         type: int
         default: 20
+      cluster_lost_hosts:
+        description:
+          - Masters and members of etcd that are lost for good. Set it for one run only.
+          - A run then goes on although the inventory lacks them, or although no master can confirm that the inventory and C(pki) are up to date.
+            See docs/howto/team.md.
+        type: list
+        elements: str
+        default: []
       cluster_lock_majority:
         description:
           - Whether a run restarts members of etcd and API servers only while it holds the lock on a majority of the masters and members.

@@ -4,7 +4,6 @@
   quorate.kubernetes.run_plan:
     part: "{{ __cluster_part }}"
     compared: "{{ __cluster_compared | default(omit) }}"
-    connected: "{{ __cluster_connected | default(omit) }}"
     drain: "{{ __plan_drains | default(omit) }}"
     healing: "{{ __cluster_healing | default(omit) }}"
     identify: "{{ __cluster_identify | default(omit) }}"

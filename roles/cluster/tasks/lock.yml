@@ -15,3 +15,6 @@
   register: __cluster_claimed
   # One lock for all hosts.
   run_once: true
+
+- name: Ask the cluster whether this checkout is up to date
+  ansible.builtin.import_tasks: witness.yml

@@ -15,6 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _m
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model as _etcd_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _node_plan
 from tests import observations
+from tests.bench.played import witness
 from tests.bench.played.api import API_SERVER, Server
 from tests.bench.played.etcd import EVENTS, INSTANCES, OBJECTS
 from tests.bench.played.machine import CHECK, Failure
@@ -36,6 +37,9 @@ class Host(Server):
         if result["changed"] and not arguments.get(CHECK):
             self.save()
         return result
+
+    def witness(self, given):
+        return {"testimony": witness.testify(self, given["question"])}
 
     def host_facts(self, given):
         state = self.state

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import base64
-import json
 import os
 import shutil
 import subprocess
@@ -17,7 +15,6 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _authorization
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply
-from tests.unit.playbooks.test_reboot import FAKE_CONNECTION
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -100,33 +97,3 @@ def test_expelled_host_in_an_inventory_without_the_record_is_refused(folder: Pat
     assert code != 0
     assert "The masters refuse hosts of the inventory" in output
     assert not (folder / "expelled_hosts.txt").exists()
-
-
-@pytest.mark.parametrize(
-    ("observed", "answer", "asked", "refused"),
-    [
-        pytest.param(["w1"], {"content": base64.b64encode(denial("w1").encode()).decode()}, True, True, id="expelled"),
-        pytest.param(["w1"], {"failed": True, "msg": "file not found"}, True, False, id="a new master"),
-        pytest.param(["w1"], {"content": "x"}, True, False, id="a damaged answer"),
-        pytest.param(["m1", "w1"], {}, False, False, id="a master was observed"),
-    ],
-)
-def test_run_without_masters_asks_one_for_the_expelled_hosts(
-    folder: Path, tmp_path: Path, observed: list[str], answer: dict[str, Any], asked: bool, refused: bool
-) -> None:
-    plugins = tmp_path / "connection_plugins"
-    plugins.mkdir()
-    results = {"hosts": {"192.0.2.1": "m1", "192.0.2.2": "w1"}, "modules": {"slurp": answer}, "lost": ""}
-    for name, text in {"fake.py": FAKE_CONNECTION, "results.json": json.dumps(results), "log": ""}.items():
-        (plugins / name).write_text(text, encoding="utf-8")
-    decide = {
-        "set_fact": {"__cluster_plan": "{{ hostvars.localhost.__cluster_plan | combine(changed, recursive=true) }}"},
-        "vars": {"changed": {"survey": {"hosts": observed, "masters": ["m1"]}}},
-        "delegate_to": "localhost",
-        "delegate_facts": True,
-    }
-    stage = [{"hosts": "w1", "gather_facts": False, "tasks": [decide]}, {"import_playbook": str(ROOT / "playbooks/stages/denials.yml")}]
-    options = [f"--limit={','.join(observed)}", "--connection=fake", "--extra-vars=ansible_python_interpreter=/usr/bin/python3"]
-    code, output = run(folder / "hosts.yml", AUTHORITIES, between=stage, options=options)
-    assert (code != 0, "The masters refuse hosts of the inventory" in output) == (refused, refused), output
-    assert (plugins / "log").read_text(encoding="utf-8") == "m1: slurp\n" * asked

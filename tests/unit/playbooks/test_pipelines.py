@@ -27,7 +27,7 @@ def cluster(tmp_path_factory):
 
 def changing(run):
     """The modules that ran outside of check mode, except the one that observes."""
-    return {module for _host, module, arguments in run.calls if not arguments.get("_ansible_check_mode")} - {"host_facts"}
+    return {module for _host, module, arguments in run.calls if not arguments.get("_ansible_check_mode")} - {"host_facts", "witness"}
 
 
 def artifacts(folder):

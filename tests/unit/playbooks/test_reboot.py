@@ -32,6 +32,12 @@ ACTIVE = {
     "started": 1,
 }
 COMPONENT = {"unit": ACTIVE, "directories": {}, "users": {}, "recorded": [], "replaced": "", "reloaded": ""}
+TESTIMONY = {
+    "components": ["etcd", "kube-apiserver"],
+    **{name: {} for name in ("contents", "digests")},
+    **{name: [] for name in ("encryption_keys", "nodes")},
+    **{name: {"is_current": True, "others": []} for name in ("members", "masters")},
+}
 
 # A connection that runs nothing. It writes each module and each reboot to a log, and returns the results of results.json.
 FAKE_CONNECTION = '''
@@ -182,6 +188,7 @@ def reboot(tmp_path: Path) -> Callable[..., Run]:
         modules = {
             **facts,
             "components_info": {"components": {}, "observation": {"restarts": {"kubelet": {"at": 1.0, "seconds": 9.0}}}},
+            "witness": {"testimony": TESTIMONY},
             "etcd_info": {"leader": "m1", "members": []},
             "etcd_snapshot": {"changed": True, "path": "/x", "snapshot": {}, "removed": []},
             "cluster_info": {"leaders": {"kube-scheduler": "m2"}},

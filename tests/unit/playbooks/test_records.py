@@ -60,7 +60,7 @@ def test_all_state_lies_in_the_state_directory(clone, tmp_path):
     assert (run.calls, f"mv {clone.inventory}/pki {state}" in run.output) == ([], True)
     shutil.move(clone.inventory / "pki", state)
     run = clone.playbook("site").ok()
-    assert {module for _name, module, _arguments in run.calls} == {"host_facts"}
+    assert {module for _name, module, _arguments in run.calls} == {"host_facts", "witness"}
     assert sorted(path.name for path in clone.inventory.iterdir()) == [".git", "hosts.json"]
     assert {"admin.kubeconfig", PINS} <= {path.name for path in state.iterdir()}
 

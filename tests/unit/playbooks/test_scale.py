@@ -55,7 +55,7 @@ def test_worker_without_changes_has_one_task(cluster):
     assert run.changed == []
     # No other worker is like this one, so the tasks of the roles compare it, and agree.
     assert {name for name, number in tasks(run).items() if number != 1} == {"w0003"}
-    assert {module for _name, module, _arguments in run.calls} == {"host_facts"}
+    assert [(name, module) for name, module, _arguments in run.calls if module != "host_facts"] == [("m1", "witness")]
 
 
 def test_each_difference_of_a_single_worker_is_found(cluster):

@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.action import certificates a
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _apply, _observe
 from ansible_collections.quorate.kubernetes.plugins.modules import certificates as module
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _host_files, _plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _plan
 
 OWNER, GROUP = getpass.getuser(), grp.getgrgid(os.getgid()).gr_name
 
@@ -29,7 +29,6 @@ class Host:
     def __init__(self, root: Path) -> None:
         self.root = root
         self.executions: list[str] = []
-        self.masters: dict[str, Any] = {}
         self.certificates: list[dict[str, Any]] = [
             self._certificate("server", dns=["m1"], addresses=["192.0.2.1"], usages=["server", "client"]),
             self._certificate("client", usages=["client"], organizations=["g"]),
@@ -58,8 +57,8 @@ class Host:
         self.executions = []
         task_vars: dict[str, Any] = {
             "inventory_hostname": "m1",
-            "cluster_topology": {"run": "x", "masters": list(self.masters)},
-            "hostvars": {name: {"host_observation": {"run": "x", **one}} for name, one in self.masters.items()},
+            "cluster_topology": {"run": "x", "masters": []},
+            "hostvars": {},
         }
         if observed:
             task_vars["ansible_facts"] = {"host_observation": {"run": "x", **_observe.observe()}}
@@ -246,15 +245,6 @@ def test_renewal_only_refuses_a_certificate_that_a_former_ca_signed(host: Host) 
     result = host.run(renew_only=True, renew=["all"])
     assert "no trusted authority signed it. Run the playbook site" in result["msg"]
     assert tree(host.root / "etc") == before
-
-
-def test_renewal_only_refuses_an_outdated_copy_of_the_directory(host: Host) -> None:
-    host.run()
-    host.masters["m2"] = {"files": {path: {"digest": "newer"} for path in (_host_files.SIGNING_KEY, _host_files.CONTROLLER_SIGNING_KEY)}}
-    before = tree(host.root / "etc")
-    assert "is older than the cluster" in host.run(renew_only=True, renew=["all"])["msg"]
-    assert tree(host.root / "etc") == before
-    assert host.run(renew=["all"])["changed"], "a restore may go back"
 
 
 def test_change_of_the_bundle_needs_one_module_run(host: Host) -> None:

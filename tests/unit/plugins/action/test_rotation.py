@@ -85,8 +85,8 @@ def test_authority_counts_as_expired_if_it_cannot_renew_expired_certificates(
     assert result["next"] == {"etcd": "drop" if expired else "use", "front_proxy": "use"}
 
 
-@pytest.mark.parametrize(("name", "words"), [("etcd", "certificates of other CAs"), ("encryption", "is older than the cluster")])
-def test_outdated_copy_is_refused_before_anything_stops(cluster: Cluster, tmp_path: Path, name: str, words: str) -> None:
+def test_copy_with_other_cas_is_refused_before_anything_stops(cluster: Cluster, tmp_path: Path) -> None:
+    name, words = "etcd", "certificates of other CAs"
     copy = shutil.copytree(cluster.directory, tmp_path / "copy")
     for stage in ("add", "use", "drop", "end"):
         cluster.run(stage, name)

@@ -432,11 +432,11 @@ STAGES = f"""
   tasks:
     - name: Decide it
       ansible.builtin.import_role: {{name: quorate.kubernetes.cluster, tasks_from: decide}}
-      vars: {{__cluster_part: survey, __cluster_connected: [m1]}}
+      vars: {{__cluster_part: survey}}
 
     - name: Show the part
       ansible.builtin.debug:
-        msg: "before: {{{{ lookup('quorate.kubernetes.plan', 'survey.masters') }}}}"
+        msg: "before: {{{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}}}"
 
     - name: Check the inventory
       ansible.builtin.import_role: {{name: quorate.kubernetes.cluster, tasks_from: check}}
@@ -445,7 +445,7 @@ STAGES = f"""
 
     - name: Show the parts
       ansible.builtin.debug:
-        msg: "after: {{{{ lookup('quorate.kubernetes.plan', 'survey.masters') }}}} {{{{ lookup('quorate.kubernetes.plan', 'cluster.nodes') }}}}"
+        msg: "after: {{{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}}} {{{{ lookup('quorate.kubernetes.plan', 'cluster.nodes') }}}}"
 """
 
 

@@ -1,13 +1,16 @@
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _replacement
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records._revision import PINS, advanced, entries, of, updated
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records._revision import PINS, advanced, entries, merged, of, updated
 
 FIRST = advanced("1  a\n")
 SECOND = advanced(FIRST + "2  b\n")
 WITHOUT_A = advanced(SECOND.replace("1  a\n", ""))
+RELEASED = re.sub(" It follows .*", "", WITHOUT_A)
 
 
 def test_only_other_entries_make_a_revision():
@@ -27,6 +30,9 @@ def test_only_other_entries_make_a_revision():
         pytest.param(FIRST + "3  c\n", SECOND, ["1 a", "2 b", "3 c"], id="stale, with a new line"),
         pytest.param("9  a\n3  c", SECOND, ["1 a", "2 b", "3 c"], id="never stored"),
         pytest.param(advanced(FIRST + "3  c\n"), SECOND, ["1 a", "2 b", "3 c"], id="side by side"),
+        pytest.param(advanced(FIRST + "3  c\n"), advanced(SECOND + "4  d\n"), ["1 a", "2 b", "4 d", "3 c"], id="the other run went on"),
+        pytest.param(advanced(SECOND + "4  d\n"), advanced(FIRST + "3  c\n"), ["1 a", "2 b", "4 d", "3 c"], id="this run went on"),
+        pytest.param(SECOND, RELEASED, ["2 b"], id="stale, and a released version has removed a line"),
     ],
 )
 def test_stale_record_is_updated_and_an_edit_counts(ours, theirs, result):
@@ -48,3 +54,14 @@ def test_older_inventory_keeps_a_replacement_unless_it_was_cancelled():
 def test_stale_line_does_not_bring_back_a_lifted_denial():
     line = "w1 expelled at 2026-01-01T00:00:00Z, its certificates end by {}-01-01T00:00:00Z"
     assert entries(updated("expelled_hosts.txt", ours=line.format(2027), theirs=advanced(line.format(2026)))) == [line.format(2026)]
+
+
+def test_line_that_is_removed_after_two_runs_were_merged_stays_removed():
+    one, other = SECOND, advanced(FIRST + "3  c\n")
+    both = merged(PINS, one, other)
+    assert (sorted(entries(both)), merged(PINS, other, one)) == (["1 a", "2 b", "3 c"], both)
+    later = advanced(both.replace("2  b\n", "").replace("3  c\n", ""))
+    for _ in range(8):
+        for stale in (one, other, both):
+            assert updated(PINS, ours=stale, theirs=later) == merged(PINS, stale, later) == later
+        later = advanced(later + f"9  {of(later).number}\n")

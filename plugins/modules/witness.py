@@ -1,0 +1,157 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: witness
+short_description: Hold the inventory and the keys of the control node against the running cluster
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - The task loops over the hosts that may be witnesses, and is delegated to each. A host is asked only if the answers so far leave a question open.
+    In a healthy cluster that is one master, and one member if etcd has hosts of its own.
+  - The last call decides. It fails if the inventory lacks masters or members, if C(pki) is older than the cluster, or if a token of a pool is.
+  - Nothing that a host returns becomes a key or a CA. It can only make the run stop.
+extends_documentation_fragment:
+  - quorate.kubernetes._attributes.info_module
+  - quorate.kubernetes._attributes.action
+  - quorate.kubernetes._internal
+options:
+  again:
+    description:
+      - Whether to ask although this run has done so since it took the lock.
+    type: bool
+    default: false
+  all_nodes:
+    description:
+      - Whether the inventory also has to have all workers, but those of pools.
+    type: bool
+    default: false
+  host:
+    description:
+      - The host that the task is delegated to.
+    type: str
+    default: ""
+  leaving:
+    description:
+      - Hosts that the run removes. The inventory may lack them.
+    type: list
+    elements: str
+    default: []
+  lost:
+    description:
+      - Hosts that the user has confirmed to be lost for good.
+    type: list
+    elements: str
+    default: []
+  older_keys:
+    description:
+      - Whether O(purpose=restore) may go back to the keys of an older C(pki).
+    type: bool
+    default: false
+  provisional:
+    description:
+      - Whether the run computes its topology again if its records were outdated. Nobody is asked before.
+    type: bool
+    default: false
+  purpose:
+    description:
+      - V(change) needs a witness, unless the cluster is new or the masters are confirmed to be lost.
+      - V(use) only warns if no master answers.
+      - V(report) never fails.
+      - V(restore) takes hosts that do not run as lost, because the user confirms the restore.
+      - V(reset) does so too, and accepts any keys, because it gives no host any.
+    type: str
+    choices: [change, report, reset, restore, use]
+    default: change
+  question:
+    description:
+      - What the host is asked. The action plugin sets it.
+    type: dict
+    default: {}
+seealso:
+  - module: quorate.kubernetes.cluster_lock
+"""
+
+EXAMPLES = r"""
+- name: Hold the checkout against the cluster
+  quorate.kubernetes.witness:
+    host: "{{ item }}"
+  delegate_to: "{{ item }}"
+  loop: "{{ lookup('quorate.kubernetes.plan', 'cluster.witnesses') }}"
+  loop_control:
+    break_when: heard is failed or heard.enough
+  register: heard
+  run_once: true
+"""
+
+RETURN = r"""
+enough:
+  description: Whether the run needs to ask no further host.
+  returned: always
+  type: bool
+"""
+
+import hashlib
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe as _components_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _observe as _kubernetes_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _peers_observe
+
+ARGUMENT_SPEC: dict[str, Any] = {
+    "question": {"type": "dict", "default": {}},
+    # For the action plugin.
+    "again": {"type": "bool", "default": False},
+    "all_nodes": {"type": "bool", "default": False},
+    "host": {"type": "str", "default": ""},
+    "leaving": {"type": "list", "elements": "str", "default": []},
+    "lost": {"type": "list", "elements": "str", "default": []},
+    "older_keys": {"type": "bool", "default": False, "no_log": False},
+    "provisional": {"type": "bool", "default": False},
+    "purpose": {"type": "str", "choices": ["change", "report", "reset", "restore", "use"], "default": "change"},
+}
+
+LONGEST_FILE = 2**20
+LIST_SECONDS = 30
+
+
+def testify(question: Mapping[str, Any]) -> dict[str, Any]:
+    """The answer to a question of C(plugin_utils/_witness/_testimony.py). Of files with secrets it has only digests and the names of keys."""
+    records = _components_observe.read_records()
+    secrets = {path: content for path in question["digests"] if (content := _files.read_file(path))}
+    is_master, server = "kube-apiserver" in records, f"https://127.0.0.1:{question['port']}"
+    connection = _client.Connection.of_member(question["endpoints"])
+    balancer = _text(question["balancer"])
+    nodes = _kubernetes_observe.node_addresses(server, selector=question["nodes"], timeout=LIST_SECONDS) if question["nodes"] else None
+    return {
+        "components": sorted(records),
+        "contents": {path: _text(path) for path in question["contents"]},
+        "digests": {path: hashlib.sha256(content).hexdigest() for path, content in secrets.items()},
+        "encryption_keys": _components_observe.named_keys([question["encryption"]]),
+        "members": _peers_observe.members(connection, expected=question["members"]) if "etcd" in records else None,
+        "masters": _peers_observe.masters(port=question["port"], balancer=balancer, expected=question["masters"]) if is_master else None,
+        "nodes": list(nodes or ()),
+    }
+
+
+def _text(path: str) -> str:
+    return (_files.read_file(path) or b"")[:LONGEST_FILE].decode("utf-8", "replace")
+
+
+def main() -> None:
+    module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
+    with module.failing_on(_host.HostError, OSError, prefix="Reading the state of this host failed"):
+        testimony = testify(module.params["question"])
+    module.exit_json(changed=False, testimony=testimony)
+
+
+if __name__ == "__main__":
+    main()

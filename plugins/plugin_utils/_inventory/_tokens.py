@@ -1,0 +1,31 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the record of the tokens of pools that were replaced or deleted.
+
+A token follows from its version. So an older inventory would make it valid again, also where no master is left to say so.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
+
+FILE = "pool_tokens.txt"
+HEADING = "# Earlier tokens of these pools were replaced or deleted. Runs refuse an inventory that would make one valid again.\n"
+LINE = re.compile(r"(\S+)\s+needs token_version\s+(\d{1,18})")
+
+
+def parse(text: str) -> dict[str, int]:
+    """The lowest version of each pool that may be used."""
+    return {pool: int(version) for pool, version in _record.parse(text, LINE, file=FILE, example="POOL needs token_version 2")}
+
+
+def raised(text: str, versions: Mapping[str, int]) -> str:
+    """The record with at least these versions. Pools that have had only one token get no line."""
+    known = parse(text)
+    higher = {pool: version for pool, version in versions.items() if version > known.get(pool, 1)}
+    lines = (f"{pool} needs token_version {version}\n" for pool, version in sorted({**known, **higher}.items()))
+    return HEADING + "".join(lines) if higher else text

@@ -1,0 +1,93 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: finds out that an inventory lacks hosts of its cluster.
+
+A run with it would restart masters and members without asking the others, and would take them out of the load balancers.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _replacement
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Finding, Kind
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._testimony import Peer, Peers, Testimony
+
+Topology = Mapping[str, Any]
+
+UPDATE = "Update the inventory. To work on some hosts only, use --limit: a slice of an AWX job is a smaller inventory"
+
+
+def of_peers(topology: Topology, witnesses: Sequence[Testimony], *, leaving: Collection[str], lost: Collection[str]) -> Iterator[Finding]:
+    """Masters and members that the inventory lacks. The first witness with a current list counts."""
+    gone = {*leaving, *topology["leaving"], *topology["etcd_replaced"]}
+    members = _unknown(topology, _best(one.members for one in witnesses), known=[*topology["etcd"], *gone])
+    masters = _unknown(topology, _best(one.masters for one in witnesses), known=[*topology["masters"], *leaving, *topology["leaving"]])
+    listed, confirmed = set(map(node_name, topology["hosts"])), set(map(node_name, lost))
+    found: dict[Kind, dict[str, Peer]] = {}
+    # A user may give a worker the label of a master. And a member that is a master too is named once.
+    for peer in (*members, *(one for one in masters if one.runs or one.name not in listed)):
+        name = node_name(peer.name)
+        if peer.runs or name not in confirmed:
+            kind = Kind.OTHER_KIND if name in listed else Kind.RUNNING_HOST if peer.runs else Kind.DEAD_HOST
+            found.setdefault(kind, {}).setdefault(name, peer)
+    for kind, peers in found.items():
+        roles = [
+            role for role, some in (("masters", masters), ("members of etcd", members)) if peers.keys() & {node_name(p.name) for p in some}
+        ]
+        yield _lacking(kind, list(peers.values()), roles=" and ".join(roles), spares=topology["etcd_spares"])
+
+
+def _lacking(kind: Kind, peers: Sequence[Peer], *, roles: str, spares: Collection[str]) -> Finding:
+    names = ",".join(one_line(peer.name) for peer in peers)
+    shown = ", ".join(one_line(f"{peer.name} ({peer.address})") for peer in peers)
+    if kind == Kind.OTHER_KIND and any(peer.name in spares for peer in peers):
+        remedy = (
+            f"Bring back the current {_replacement.FILE}, or put the spare into the group etcd in place of the member that it has replaced"
+        )
+        return Finding(kind, f"{shown} is a member of etcd, but an unused spare in the inventory", remedy)
+    if kind == Kind.OTHER_KIND:
+        option = "remove_members" if roles == "members of etcd" else "remove_hosts"
+        remedy = f"Put them into their groups again, or shrink the cluster with the playbook remove and -e {option}={names}"
+        return Finding(kind, f"The inventory does not have {shown} as {roles}, but the cluster does", remedy)
+    remove = f"run the playbook remove with -e remove_hosts={names}"
+    if kind == Kind.RUNNING_HOST:
+        return Finding(kind, f"The inventory lacks {roles} that are running: {shown}", f"{UPDATE}. To shrink the cluster, {remove}")
+    remedy = f"If they are lost for good, {remove}, or add -e cluster_lost_hosts={names} to this run. Otherwise update the inventory"
+    return Finding(kind, f"The inventory lacks {roles} that do not answer: {shown}", remedy)
+
+
+def of_addresses(topology: Topology, witnesses: Sequence[Testimony], *, silent: Collection[str]) -> Iterator[Finding]:
+    """Masters and members that have moved. If the run reaches one, its address in the inventory is a wanted change."""
+    peers = [*_best(one.members for one in witnesses), *_best(one.masters for one in witnesses)]
+    running = {node_name(peer.name): peer.address for peer in peers if peer.runs}
+    for name in silent:
+        address = topology["hosts"].get(name, {}).get("address")
+        if address and running.get(node_name(name), address) != address:
+            what = f"{name} cannot be reached, and has the address {address} in the inventory, but it runs at {one_line(running[node_name(name)])}"
+            yield Finding(Kind.RUNNING_HOST, what, "Update the inventory")
+
+
+def of_nodes(topology: Topology, witnesses: Sequence[Testimony], *, lost: Collection[str]) -> Iterator[Finding]:
+    """Nodes that the inventory lacks, if the witnesses were asked for them."""
+    known = {node_name(name) for name in (*topology["nodes"], *lost)}
+    if nodes := {name for one in witnesses for name in one.nodes} - known:
+        yield Finding(
+            Kind.RUNNING_HOST,
+            f"The inventory lacks the nodes {show_hosts(nodes)}. They would get no new certificates, and would be cut off",
+            f"{UPDATE}. Remove nodes that are gone with the playbook remove, or name them in -e cluster_lost_hosts=NAME,NAME",
+        )
+
+
+def _best(lists: Iterable[Peers | None]) -> Sequence[Peer]:
+    return next((one.others for one in sorted(filter(None, lists), key=lambda one: not one.is_current)), ())
+
+
+def _unknown(topology: Topology, peers: Sequence[Peer], *, known: Sequence[str]) -> list[Peer]:
+    """A host with a known address has a new name, or takes the place of a lost one. The run finds out which when it observes it."""
+    names, addresses = set(map(node_name, known)), {topology["hosts"].get(name, {}).get("address") for name in known}
+    return [peer for peer in peers if node_name(peer.name) not in names and (not peer.address or peer.address not in addresses)]

@@ -1,0 +1,160 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: what a witness is asked, and what it says."""
+
+from __future__ import annotations
+
+import base64
+import binascii
+import dataclasses
+import hashlib
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model import POOLS
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._observation_shape import (
+    BOOLEAN,
+    TEXT,
+    by_name,
+    fields,
+    items,
+    nullable,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _authorization
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _host_files, _pool_secrets, _rotation
+
+BUNDLES = {
+    "kubernetes": _host_files.KUBERNETES_CA,
+    "etcd": _host_files.ETCD_CA,
+    "front_proxy": _host_files.FRONT_PROXY_CA,
+    _rotation.SERVICE_ACCOUNT: _host_files.PUBLIC_KEYS,
+}
+CERTIFICATES = {authority: path for path, authority in reversed([*_host_files.CERTIFICATES["master"].items()])}
+"""One certificate of a master for each CA."""
+SIGNING_KEYS = (_host_files.SIGNING_KEY, _host_files.CONTROLLER_SIGNING_KEY)
+
+PEM = re.compile(r"-----BEGIN [A-Z ]+-----([^-]*)-----END")
+
+_PEERS = nullable(fields({"is_current": BOOLEAN, "others": items(fields({"name": TEXT, "address": TEXT, "runs": BOOLEAN}))}))
+SHAPE = fields(
+    {
+        **dict.fromkeys(("components", "encryption_keys", "nodes"), items(TEXT)),
+        **dict.fromkeys(("contents", "digests"), by_name(TEXT)),
+        **dict.fromkeys(("members", "masters"), _PEERS),
+    }
+)
+
+
+@dataclasses.dataclass(frozen=True)
+class Peer:
+    """A master or a member whose name or address the inventory does not have. It C(runs) if its port is open."""
+
+    name: str
+    address: str
+    runs: bool
+
+
+@dataclasses.dataclass(frozen=True)
+class Peers:
+    """The unexpected masters or members. The list C(is_current) if it comes from the API, or through the quorum."""
+
+    is_current: bool
+    others: Sequence[Peer]
+
+
+@dataclasses.dataclass(frozen=True)
+class Testimony:
+    """What one host says.
+
+    Attributes:
+        host: its name in the inventory.
+        silence: why it has not answered; empty if it has.
+        components: those that are installed.
+        certificates: one of its certificates for each CA, as PEM.
+        trusted: the IDs of the CAs and keys that it accepts, by the name of their rotation. The first encryption key encrypts.
+        signing: digest of the key that signs tokens. Empty if its two copies differ, because one of them is only damaged.
+        pools: its record of the pools; empty if it has none.
+        authorization: the file with the hosts that its API server refuses.
+        members: None if no member has answered it.
+        masters: None if it has no API server.
+        nodes: all Nodes but those of pools, if it was asked for them.
+    """
+
+    __test__ = False  # for pytest, which goes by the name
+
+    host: str
+    silence: str = ""
+    components: Sequence[str] = ()
+    certificates: Mapping[str, str] = dataclasses.field(default_factory=dict)
+    trusted: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)
+    signing: str = ""
+    pools: Mapping[str, Any] = dataclasses.field(default_factory=dict)
+    authorization: str = ""
+    members: Peers | None = None
+    masters: Peers | None = None
+    nodes: Sequence[str] = ()
+
+    @property
+    def has_api_server(self) -> bool:
+        return _host_files.API_SERVER in self.components
+
+
+def question(topology: Mapping[str, Any], *, all_nodes: bool = False) -> dict[str, Any]:
+    """The option of the module witness."""
+    hosts = topology["hosts"]
+    return {
+        "contents": [*BUNDLES.values(), *CERTIFICATES.values(), _pool_secrets.RECORD, _authorization.PATH],
+        "digests": list(SIGNING_KEYS),
+        "encryption": _host_files.ENCRYPTION_CONFIG,
+        "balancer": _host_files.LOAD_BALANCER_CONFIG,
+        "port": topology["api"]["port"],
+        "endpoints": [url for name, url in topology["etcd_urls"].items() if hosts[name]["address"]],
+        "members": {name: hosts[name]["address"] for name in topology["etcd"]},
+        "masters": {hosts[name]["name"]: hosts[name]["address"] for name in topology["masters"]},
+        "nodes": f"!{POOL}" if all_nodes else "",
+    }
+
+
+def parse(host: str, answer: Any) -> Testimony:
+    """What the module has returned. A host may have returned anything."""
+    if problem := next(SHAPE("its answer", answer), ""):
+        return Testimony(host, silence=problem)
+    contents, pools = answer["contents"], _pool_secrets.recorded(answer)
+    signing = {answer["digests"].get(path, "") for path in SIGNING_KEYS}
+    return Testimony(
+        host,
+        components=answer["components"],
+        certificates={authority: contents[path] for authority, path in CERTIFICATES.items() if contents.get(path)},
+        trusted={
+            **{name: list(identities(contents.get(path, ""))) for name, path in BUNDLES.items()},
+            _rotation.ENCRYPTION: answer["encryption_keys"],
+            POOLS: pools.get("trusted", []),
+        },
+        signing=signing.pop() if len(signing) == 1 else "",
+        pools=pools,
+        authorization=contents.get(_authorization.PATH, ""),
+        members=_peers(answer["members"]),
+        masters=_peers(answer["masters"]),
+        nodes=answer["nodes"],
+    )
+
+
+def of_data(data: Mapping[str, Any]) -> Testimony:
+    """The testimony from the data that C(dataclasses.asdict) has made of it."""
+    return Testimony(**{**data, "members": _peers(data["members"]), "masters": _peers(data["masters"])})
+
+
+def identities(bundle: str) -> Iterator[str]:
+    """The ID of each certificate or public key in a bundle, as C(_rotation.identities) has it."""
+    for block in PEM.findall(bundle):
+        try:
+            yield hashlib.sha256(base64.b64decode(block.encode())).hexdigest()
+        except binascii.Error:
+            continue
+
+
+def _peers(data: Mapping[str, Any] | None) -> Peers | None:
+    return Peers(data["is_current"], [Peer(**one) for one in data["others"]]) if data else None

@@ -1,0 +1,43 @@
+"""Keepers of runs on different workers store their records on the same host. The host is a folder, and the shell is real."""
+
+from __future__ import annotations
+
+import os
+import shutil
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import wait_until
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _folder, _keeper
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document, _revision
+from tests import claims
+
+NAME = "node_addresses.txt"
+FIRST = _revision.advanced("m1 has the address 192.0.2.1\n")
+
+
+def signed(text):
+    return _document.signed(_document.Document({NAME: text}), secret="team")
+
+
+def join(*texts):
+    return _document.signed(_document.merged(*(_document.verified(one, secrets=["team"]) for one in texts)), secret="team")
+
+
+def test_no_line_is_lost_if_two_runs_find_an_address_each(tmp_path):
+    def ask(script):
+        return _claim.answer(claims.run(script, root=tmp_path).decode(), "")
+
+    claims.history(tmp_path).with_name("components").mkdir(parents=True)
+    (stored := tmp_path / _claim.RECORDS.lstrip("/")).write_text(signed(FIRST) + "\n")
+    folders = {worker: _folder.Folder(tmp_path / worker) for worker in ("w1", "w2")}
+    for worker, folder in folders.items():
+        folder.begin(claim := _claim.Claim(worker, {}, [worker]), hosts=["m1"])
+        records = ask(_claim.script(claim)).records
+        _keeper.Keeper(claim, host="m1", folder=folder, ask=ask, join=join, records=records).start(process=os.getpid())
+    for number, (worker, folder) in enumerate([*folders.items()] * 2):
+        folder.offer(signed(_revision.advanced(f"{FIRST}{worker} has the address 192.0.2.1{number % 2}\n")), replaces_foreign=True)
+        assert wait_until(lambda folder=folder: folder.has_seen_offer("m1"), timeout=120, poll=0.05)
+    for folder in folders.values():
+        shutil.rmtree(folder.path)
+    record = _document.verified(stored.read_text(), secrets=["team"]).records[NAME]
+    assert sorted(line.split()[0] for line in _revision.entries(record)) == ["m1", "w1", "w2"]
+    assert not _revision.is_edited(record)

@@ -1,0 +1,48 @@
+"""What masters say that have got the CAs and keys of a directory."""
+
+from __future__ import annotations
+
+import datetime
+import hashlib
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _pool_secrets, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _checkout, _testimony
+
+SETTINGS = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+POOLS = {"web": {"token_version": 2}}
+KEY = _x509.make_key("ecdsa-p256").public_key()
+AS_EXPECTED = {"is_current": True, "others": []}
+
+
+def make(folder, *, pools=True):
+    store = _authority.AuthorityStore(str(folder))
+    _authority_apply.AuthorityMaker(store, SETTINGS, pools=pools).carry_out()
+    return store
+
+
+def keys(folder):
+    return _checkout.keys(_authority.AuthorityStore(str(folder)))
+
+
+def answer(folder, **changes):
+    """The result of the module on a healthy master."""
+    store = _authority.AuthorityStore(str(folder))
+    bundles = {name: store.trusted(name) for name in _testimony.CERTIFICATES} | {"service_account": store.service_account_trusted()}
+    contents = {_testimony.BUNDLES[name]: bundle for name, bundle in bundles.items()}
+    for name, path in _testimony.CERTIFICATES.items():
+        contents[path] = store.sign(name, _x509.Subject("master"), public_key=KEY, life=datetime.timedelta(days=1))
+    return {
+        "components": ["etcd", "kube-apiserver"],
+        "contents": {**contents, _pool_secrets.RECORD: _pool_secrets.record(store, POOLS) if store.exists("pools") else ""},
+        "digests": dict.fromkeys(_testimony.SIGNING_KEYS, hashlib.sha256(store.service_account_key().encode()).hexdigest()),
+        "encryption_keys": [key["name"] for key in store.encryption_keys()],
+        "members": AS_EXPECTED,
+        "masters": AS_EXPECTED,
+        "nodes": [],
+        **changes,
+    }
+
+
+def masters(folder, names=("m1", "m2", "m3"), **changes):
+    said = answer(folder, **changes)
+    return [_testimony.parse(name, said) for name in names]

@@ -1,0 +1,200 @@
+"""Who is asked, and what stops which kind of run."""
+
+from __future__ import annotations
+
+import dataclasses
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _checkout, _hearing, _testimony
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Kind
+
+from .masters import SETTINGS, answer, keys, make
+
+ADDRESSES = {name: f"192.0.2.{number}" for number, name in enumerate(["m1", "m2", "m3", "e1", "e2", "e3", "w1", "w2", "s1"], 1)}
+MASTERS, MEMBERS = ["m1", "m2", "m3"], ["e1", "e2", "e3"]
+EMPTY = {"components": [], "contents": {}, "digests": {}, "encryption_keys": [], "members": None, "masters": None, "nodes": []}
+DEAD = None
+
+
+def peers(*names, runs=True, is_current=True, address=""):
+    return {"is_current": is_current, "others": [{"name": one, "address": address or ADDRESSES[one], "runs": runs} for one in names]}
+
+
+@pytest.fixture(scope="module")
+def world(tmp_path_factory):
+    """The folder of the cluster, a copy from before a rotation, and what masters say that have either."""
+    folder = tmp_path_factory.mktemp("pki")
+    store = make(folder, pools=False)
+    old = {"old_keys": keys(folder), "old": answer(folder)}
+    for stage in _rotation.STAGES:
+        _rotation.Rotation(store, SETTINGS).carry_out(["service_account"], stage)
+    _rotation.Rotation(_authority.AuthorityStore(str(folder)), SETTINGS).end(["service_account"])
+    return {**old, "keys": keys(folder), "master": answer(folder)}
+
+
+def hear(answers, own_keys, *, masters=MASTERS, etcd=None, workers=("w1",), spares=(), replaced=None, **options):
+    """Ask as the action does."""
+    names = list(dict.fromkeys([*masters, *(etcd or masters), *workers]))
+    topology = {
+        "hosts": {name: {"name": name, "address": ADDRESSES[name]} for name in (*names, *spares)},
+        "masters": masters,
+        "etcd": etcd or masters,
+        "nodes": [*masters, *workers],
+        "etcd_spares": spares,
+        "leaving": {},
+        "etcd_replaced": replaced or {},
+        "pools": {},
+    }
+    hearing = _hearing.Hearing(topology, own_keys, **options)
+    for name in names:
+        if hearing.needs(name):
+            said = answers.get(name, EMPTY)
+            one = _testimony.Testimony(name, silence="it is down") if said is DEAD else _testimony.parse(name, said)
+            hearing = dataclasses.replace(hearing, heard=[*hearing.heard, _testimony.of_data(dataclasses.asdict(one))])
+    return hearing
+
+
+def asked(hearing):
+    return [one.host for one in hearing.heard]
+
+
+def refused(hearing, purpose="change", **options):
+    return [one.kind for one in hearing.verdict(purpose, **options).refusals]
+
+
+def stopped(hearing):
+    return [purpose for purpose in sorted(_hearing.ACCEPTED) if refused(hearing, purpose)]
+
+
+def test_healthy_cluster_has_one_witness(world):
+    hearing = hear(dict.fromkeys(MASTERS, world["master"]), world["keys"])
+    verdict = hearing.verdict("change")
+    assert (asked(hearing), stopped(hearing), verdict.is_current, verdict.masters) == (["m1"], [], True, ["m1"])
+
+
+def test_external_etcd_adds_one_member(world):
+    member = {**EMPTY, "components": ["etcd"], "members": peers()}
+    master = {**world["master"], "members": None}
+    answers = {**dict.fromkeys(MASTERS, master), **dict.fromkeys(MEMBERS, member)}
+    assert asked(hear(answers, world["keys"], etcd=MEMBERS)) == ["m1", "e1"]
+    lacking = hear({**answers, "e1": {**member, "members": peers("e3")}}, world["keys"], etcd=["e1", "e2"])
+    assert refused(lacking) == [Kind.RUNNING_HOST]
+
+
+@pytest.mark.parametrize("first", [EMPTY, DEAD, {"components": "anything"}], ids=["empty", "dead", "invalid"])
+def test_next_master_is_asked_if_the_first_is_no_witness(world, first):
+    answers = {"m1": first, "m2": world["master"], "m3": world["master"]}
+    current, stale = hear(answers, world["keys"]), hear(answers, world["old_keys"])
+    assert (asked(current), refused(current), current.verdict("change").masters) == (["m1", "m2"], [], ["m2"])
+    assert (asked(stale), refused(stale)) == (MASTERS, [Kind.OLDER_KEYS])
+
+
+def test_master_from_an_old_image_does_not_vouch_for_an_old_checkout(world):
+    answers = {"m1": world["old"], "m2": world["master"], "m3": world["master"]}
+    assert refused(hear(answers, world["old_keys"], unverified=["m2", "m3"])) == [Kind.OLDER_KEYS]
+    assert refused(hear(answers, world["keys"], unverified=["m1"])) == []
+
+
+def test_older_keys_stop_all_but_reports_and_a_restore_that_wants_them(world):
+    hearing = hear(dict.fromkeys(MASTERS, world["master"]), world["old_keys"])
+    assert stopped(hearing) == ["change", "restore", "use"]
+    assert refused(hearing, "change", older_keys=True) == [Kind.OLDER_KEYS]
+    verdict = hearing.verdict("restore", older_keys=True)
+    assert (verdict.refusals, verdict.is_current, verdict.is_new) == ([], False, False)
+
+
+@pytest.mark.parametrize("source", ["members", "masters"])
+@pytest.mark.parametrize(
+    ("runs", "options", "purposes"),
+    [
+        pytest.param(True, {}, ["change", "reset", "restore", "use"], id="running"),
+        pytest.param(True, {"lost": ["m2", "m3"]}, ["change", "reset", "restore", "use"], id="running, but said to be lost"),
+        pytest.param(True, {"leaving": ["m2", "m3"]}, [], id="removed by this run"),
+        pytest.param(True, {"leaving": ["m2"]}, ["change", "reset", "restore", "use"], id="one of them removed"),
+        pytest.param(False, {}, ["change", "use"], id="dead"),
+        pytest.param(False, {"lost": ["m2"]}, ["change", "use"], id="one confirmed"),
+        pytest.param(False, {"lost": ["m2", "M3"]}, [], id="confirmed"),
+    ],
+)
+def test_inventory_that_lacks_hosts(world, source, runs, options, purposes):
+    hearing = hear({"m1": {**world["master"], source: peers("m2", "m3", runs=runs)}}, world["keys"], masters=["m1"], **options)
+    assert stopped(hearing) == purposes
+    assert all("m3 (192.0.2.3)" in one.what for one in hearing.verdict("change").refusals)
+
+
+@pytest.mark.parametrize(
+    ("said", "options", "kinds"),
+    [
+        pytest.param({"members": peers("s1")}, {"spares": ["s1"]}, [Kind.OTHER_KIND], id="a spare is a member"),
+        pytest.param({"masters": peers("w1")}, {}, [Kind.OTHER_KIND], id="a worker runs an API server"),
+        pytest.param({"masters": peers("w1", runs=False)}, {}, [], id="a worker has only the label"),
+        pytest.param({"members": peers("e1", runs=False)}, {"replaced": {"e1": "m3"}}, [], id="a replacement is unfinished"),
+        pytest.param({"members": peers("e1", runs=False, address=ADDRESSES["m3"])}, {}, [], id="a new host has its address"),
+        pytest.param({"members": peers("m3", address="192.0.2.99")}, {}, [], id="a master is to move"),
+        pytest.param({"members": peers("m3", address="192.0.2.99")}, {"silent": ["m3"]}, [Kind.RUNNING_HOST], id="a master has moved"),
+        pytest.param({"nodes": ["m1", "w1", "w2"]}, {}, [Kind.RUNNING_HOST], id="a worker would be cut off"),
+        pytest.param({"nodes": ["m1", "w1", "w2"]}, {"lost": ["w2"]}, [], id="that worker is lost"),
+    ],
+)
+def test_hosts_in_another_role_or_place(world, said, options, kinds):
+    assert refused(hear({"m1": {**world["master"], **said}}, world["keys"], **options)) == kinds
+
+
+def test_list_through_the_quorum_wins(world):
+    cut_off = {**world["master"], "members": peers("e1", runs=False, is_current=False)}
+    assert refused(hear({"m1": cut_off, "m2": world["master"]}, world["keys"])) == []
+    assert refused(hear({"m1": cut_off}, world["keys"])) == [Kind.DEAD_HOST]
+
+
+def test_worker_tells_only_that_a_cluster_has_run(world):
+    hearing = hear({"w1": {**world["old"], "members": peers("e1"), "nodes": ["e2"]}}, world["keys"])
+    assert refused(hearing) == [Kind.NO_WITNESS]
+
+
+@pytest.mark.parametrize(
+    "answers",
+    [
+        pytest.param(dict.fromkeys(MASTERS, DEAD), id="all dead"),
+        pytest.param({"m1": DEAD}, id="one dead, the others empty"),
+        pytest.param({"w1": {**EMPTY, "components": ["kubelet"]}}, id="all empty, a worker has run"),
+    ],
+)
+def test_lost_masters_need_the_confirmation_that_the_message_names(world, answers):
+    hearing = hear(answers, world["keys"])
+    assert stopped(hearing) == ["change"]
+    assert "cluster_lost_hosts=m1,m2,m3" in hearing.verdict("change").refusals[0].remedy
+    verdict = hear(answers, world["keys"], lost=MASTERS).verdict("change")
+    assert (verdict.refusals, verdict.is_current, verdict.is_new) == ([], False, False)
+
+
+@pytest.mark.parametrize("has_keys", [False, True])
+def test_new_cluster_needs_no_witness(world, has_keys):
+    hearing = hear({"w1": DEAD}, world["keys"] if has_keys else _checkout.Keys())
+    assert (stopped(hearing), hearing.verdict("change").is_new, hearing.verdict("restore").is_new) == ([], True, False)
+    assert ("w1" in asked(hearing)) == has_keys
+    assert refused(dataclasses.replace(hearing, is_slice=True)) == [Kind.SLICE]
+
+
+def test_run_without_keys_meets_a_cluster(world):
+    assert refused(hear({"m3": world["master"]}, _checkout.Keys())) == [Kind.OTHER_AUTHORITIES, Kind.MISSING_KEYS]
+
+
+def test_masters_without_an_api_server_tell_by_their_certificates_and_records(world):
+    """A build or a restore was interrupted."""
+    stopped_master = {**world["master"], "components": ["etcd"], "digests": {}, "encryption_keys": [], "masters": None}
+    answers = dict.fromkeys(MASTERS, stopped_master)
+    assert refused(hear(answers, world["keys"])) == []
+    assert refused(hear(answers, world["old_keys"], unverified=MASTERS)) == [Kind.OLDER_KEYS]
+    assert refused(hear({**answers, "m3": DEAD}, world["keys"])) == [Kind.NO_WITNESS]
+    assert refused(hear({**answers, "m3": DEAD}, world["keys"], lost=["m3"])) == []
+
+
+def test_older_keys_than_those_of_the_remote_need_a_master_that_runs_with_them(world):
+    def with_remote(hearing):
+        return dataclasses.replace(hearing, topology={**hearing.topology, "remote": {"path": "/backups", "has_newer_keys": True}})
+
+    assert refused(with_remote(hear({}, world["old_keys"])), "restore") == [Kind.OLDER_KEYS]
+    assert refused(with_remote(hear({}, world["old_keys"])), "restore", older_keys=True) == []
+    assert with_remote(hear({"m1": world["old"]}, world["old_keys"])).verdict("change").is_current
