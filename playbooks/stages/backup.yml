@@ -10,10 +10,10 @@
   run_once: true
   vars:
     __backup_members: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}"
-    # A play has no variables of hosts before it has hosts.
+    # A play has no variables of hosts before it has hosts, but already the defaults of its roles.
     __backup_has_passphrase: >-
-      {{ pki_archive_passphrase | default(hostvars[__backup_members[0]].pki_archive_passphrase)
-      | default(pki_passphrase) | default(hostvars[__backup_members[0]].pki_passphrase) | default('') | length > 0 }}
+      {{ hostvars[__backup_members[0]].pki_archive_passphrase | default(hostvars[__backup_members[0]].pki_passphrase)
+      | default(pki_archive_passphrase) | length > 0 }}
   tasks:
     - name: Check that the snapshot can be sent
       ansible.builtin.assert:

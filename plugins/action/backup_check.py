@@ -14,13 +14,17 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _s
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _remote_state
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _keys, _snapshot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _generations
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client
 
 NOT_CONFIRMED = (
     "Only the snapshot was saved, because no master has confirmed that {pki_directory} is complete and current. Older archives were kept, and no "
     "snapshot was sent. Run backup again when a master is reachable."
+)
+INCOMPLETE = (
+    "Only the snapshot was saved, because {pki_directory} lacks {missing}. Older archives were kept, and no snapshot was sent. Bring that back from "
+    "an archive. If the key of a CA is lost, replace the CA with the playbook rotate_ca."
 )
 NOT_FETCHED = (
     "The snapshot is only on a member of etcd, because etcd_snapshot_destination is empty. It was not checked against the keys, and does not count "
@@ -53,6 +57,9 @@ class ActionModule(_decision.DecisionAction):
         saved = "snapshot" if arguments["snapshot"] else "none"
         if arguments["passphrase"] and not _memory.read().checked:
             return {"backup": saved, "problem": NOT_CONFIRMED.format(**arguments)}
+        if arguments["passphrase"] and not arguments["archive"]:
+            missing = ", ".join(_generations.missing(_archive.files_of(arguments["pki_directory"])))
+            return {"backup": saved, "problem": INCOMPLETE.format(**arguments, missing=missing)}
         if self._task.check_mode:
             return {"backup": "none", "problem": ""}
         if not arguments["snapshot"]:

@@ -53,9 +53,9 @@ class ActionModule(ActionBase):
         path = os.path.join(_snapshots.safe_folder(folder, sources=(task_vars or {}).get("ansible_inventory_sources") or []), name)
         if not arguments["passphrase"]:
             return {**result, "changed": False, "plan": [], "removed": [], "warnings": [NO_PASSPHRASE.format(**arguments)]}
-        if arguments["confirmed_only"] and not _memory.read().checked:
-            return {**result, "changed": False, "plan": [], "removed": []}
         try:
+            if arguments["confirmed_only"] and not _is_confirmed(arguments["pki_directory"]):
+                return {**result, "changed": False, "plan": [], "removed": []}
             shared = _folder_owners.claim_backups(os.path.dirname(path), task_vars or {}, apply=not self._task.check_mode)
             found = self._save(path, {**arguments, "keep": 0} if shared else arguments)
         except (_archive.ArchiveError, _local.LocalError, OSError) as error:
@@ -80,8 +80,6 @@ class ActionModule(ActionBase):
         folder, new = os.path.split(path)
         archives = _opened(folder, arguments["passphrase"])
         if missing := ", ".join(_generations.missing(files)):
-            if arguments["confirmed_only"]:
-                raise _archive.ArchiveError(f"The directory lacks {missing}. Bring that back from the newest archive.")
             expired, warnings = [], [INCOMPLETE.format(path=path, missing=missing)]
         else:
             expired = _archive.expired([*_names(folder), new], arguments["keep"], new=new)
@@ -104,6 +102,11 @@ class ActionModule(ActionBase):
         if _archive.open_archive(_local.read(path) or b"", passphrase) != files:
             os.unlink(path)
             raise _archive.ArchiveError("The new archive was damaged, so it was deleted. Check the disk.")
+
+
+def _is_confirmed(directory: str) -> bool:
+    """Masters do not have the keys of the CAs, so they cannot tell that one is missing."""
+    return _memory.read().checked and not _generations.missing(_archive.files_of(directory))
 
 
 def _refuse_older(files: dict[str, bytes], newest: dict[str, bytes], *, name: str, pki_passphrase: str) -> None:

@@ -29,7 +29,7 @@ attributes:
 options:
   confirmed_only:
     description:
-      - Whether to save nothing unless masters have confirmed in this run that the directory is complete and current.
+      - Whether to save nothing unless the directory is complete, and masters have confirmed in this run that it is current.
     type: bool
     default: false
   keep:

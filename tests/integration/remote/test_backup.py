@@ -23,7 +23,8 @@ def test_backup_saves_both_parts_or_fails(tmp_path):
 
     cluster.variables["etcd_snapshot_destination"] = str(saved)
     cluster.playbook("backup", "--check").ok()
-    cluster.playbook("backup", "--limit=m1").ok()
+    # As at the end of a rotation.
+    cluster.playbook("backup", "--limit=m1", '--extra-vars={"__backup_if_set_up": true}').ok()
     [archive], [snapshot] = saved.glob("*.pki.vault"), saved.glob("*.db")
     assert _archive.open_archive(archive.read_bytes(), PASSPHRASE) == _archive.files_of(str(pki))
     assert (store / "snapshots" / snapshot.name).read_bytes() == snapshot.read_bytes()
@@ -34,5 +35,6 @@ def test_backup_saves_both_parts_or_fails(tmp_path):
     assert (cluster.playbook("backup").code, list(store.iterdir())) == (2, [])
 
     archives = list(saved.glob("*.pki.vault"))
-    (pki / "encryption/keys.json").unlink()
-    assert (cluster.playbook("backup", "--extra-vars=cluster_remote=").code, list(saved.glob("*.pki.vault"))) == (2, archives)
+    (pki / "front_proxy/ca.key").unlink()
+    run = cluster.playbook("backup", "--extra-vars=cluster_remote=")
+    assert (run.code, "lacks front_proxy/ca.key" in run.output, list(saved.glob("*.pki.vault"))) == (2, True, archives), run.output

@@ -118,3 +118,11 @@ def test_timer_that_would_fail_is_not_installed(project, playbook, variables, ca
 def test_timer_without_any_passphrase_is_installed_with_a_warning(project):
     code, output = schedule(project, "schedule_backup")
     assert (code, "saves only snapshots" in output, (project / "quorate-backup.service").exists()) == (0, True, True), output
+
+
+@pytest.mark.long
+def test_drill_timer_has_the_arguments_of_the_backup_timer(project):
+    code, output = schedule(project, "schedule_drill", *ARGUMENTS, pki_backup_arguments=ARGUMENTS)
+    assert code == 0, output
+    [command] = [line for line in (project / "quorate-drill.service").read_text().splitlines() if line.startswith("ExecStart=")]
+    assert shlex.split(command.replace("%%", "%"))[-3:] == [*ARGUMENTS, "quorate.kubernetes.drill"]
