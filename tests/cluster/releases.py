@@ -83,13 +83,18 @@ def new_checkout(inventory: Path, folder: Path) -> Path:
     return shutil.copytree(inventory, folder, ignore=lambda parent, names: set(names) - set(SOURCES) if Path(parent) == inventory else ())
 
 
-def extract(commit: str, *, folder: Path, inventory: Path) -> Release:
-    """Extract a commit into a folder, with a copy of an inventory that has no generated files."""
+def check_out(commit: str, folder: Path) -> Path:
+    """Extract the files of a commit into a new folder."""
     archive = subprocess.run(["git", "archive", commit], cwd=ROOT, capture_output=True, check=False)
     assert archive.returncode == 0, f"The commit {commit} is not in this clone. Run git fetch --unshallow. {archive.stderr.decode()}"
-    release = Release(folder / "collection", folder / "inventory")
-    release.folder.mkdir()
-    subprocess.run(["tar", "-x", "-C", release.folder], input=archive.stdout, check=True)
+    folder.mkdir()
+    subprocess.run(["tar", "-x", "-C", folder], input=archive.stdout, check=True)
+    return folder
+
+
+def extract(commit: str, *, folder: Path, inventory: Path) -> Release:
+    """Extract a commit into a folder, with a copy of an inventory that has no generated files."""
+    release = Release(check_out(commit, folder / "collection"), folder / "inventory")
     new_checkout(inventory, release.inventory)
     shutil.copy(release.folder / "lab/group_vars/all.yml", release.inventory / "group_vars/all/lab.yml")
     return release
