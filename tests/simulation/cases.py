@@ -1,0 +1,44 @@
+"""Sequences that have once broken an invariant. Those that begin alike share the runs of their beginning."""
+
+from __future__ import annotations
+
+import dataclasses
+
+
+@dataclasses.dataclass(frozen=True)
+class Case:
+    """C(code) is the exit code of its last run. It shows that the sequence still comes as far as it should."""
+
+    text: str
+    code: int
+    long: bool = False
+
+
+ROTATED = "masters=1 remote pool; anna: backup; bert: copy anna; anna: rotate_keys rotate_token_seconds=0"
+OLDER_PKI = f"{ROTATED}; carl: copy anna; carl: copy_pki bert"
+LOCAL = "masters=1; anna: backup; bert: copy anna"
+SLICE = "masters=3; anna: backup; bert: copy anna; bert: drop m2,m3"
+
+CASES = {
+    "inventory_lacks_masters": Case(f"{SLICE}; bert: site", 2),
+    "inventory_lacks_a_master_that_is_down": Case(f"{SLICE}; m2: stop; bert: set api_flag=2; bert: site", 2),
+    "pki_from_the_middle_of_a_rotation": Case(
+        f"{LOCAL}; anna: rotate_ca rotate_until=use; carl: copy anna; anna: rotate_ca; carl: site --limit=w1", 2, long=True
+    ),
+    "new_master_from_older_pki": Case(f"{OLDER_PKI}; carl: add m2; carl: site --limit=m2", 0),
+    "backup_from_older_pki": Case(f"{LOCAL}; anna: rotate_keys; bert: backup", 2, long=True),
+    "backup_from_incomplete_pki": Case(
+        "masters=3; anna: backup; anna: delete encryption/keys.json; anna: delete etcd/ca.key; anna: backup", 2
+    ),
+    "restore_with_older_keys_fails_early": Case(
+        f"{OLDER_PKI}; m1: fill_disk; carl: restore restore_snapshot=first restore_older_keys=true; m1: free_disk; anna: site --check", 0
+    ),
+    "restore_with_a_replaced_token": Case(
+        "masters=1 remote pool; anna: backup; bert: copy anna; anna: set token_version=2; anna: site; bert: restore restore_snapshot=latest",
+        2,
+    ),
+    "disaster_after_a_rotation": Case(f"{ROTATED}; m1: empty; carl: clone anna; carl: restore restore_snapshot=latest", 0),
+    "killed_restore_of_a_snapshot_from_before_a_rotation": Case(
+        f"{ROTATED}; anna: restore restore_snapshot=first killed=m1:4; carl: copy anna; carl: restore restore_snapshot=first", 0, long=True
+    ),
+}

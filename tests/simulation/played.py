@@ -1,0 +1,146 @@
+"""The world with played hosts. It keeps the state after each step, so sequences that begin alike run their beginning once."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import pickle
+import shutil
+import tarfile
+from pathlib import Path
+
+from tests.bench.played.cluster import ROOT, Cluster
+from tests.bench.played.host import Host
+from tests.simulation import view
+from tests.simulation.steps import Setup, Step
+from tests.simulation.view import Outage, Outcome, View
+from tests.simulation.world import World
+
+NEEDS_SPACE = ["artifacts", "certificates", "components", "copy", "etcd_drill", "etcd_snapshot"]
+FAULTS = {"stop": {"dead": True}, "start": {"dead": False}, "fill_disk": {"fails": NEEDS_SPACE}, "free_disk": {"fails": []}}
+NO_ANSWER = "The played host cannot answer"
+
+
+class PlayedWorld(World):
+    """C(runs) counts the playbooks that have really run, and C(cpu) their seconds."""
+
+    def __init__(self, folder: Path, *, collection: Path = ROOT) -> None:
+        # Files of a checkout name the path of the remote. So each state is unpacked at the same place.
+        super().__init__(folder / "world")
+        self._saved, self._collection = folder / "states", collection
+        self._saved.mkdir(parents=True, exist_ok=True)
+        self._history = self._unpacked = ""
+        self.runs, self.cpu = 0, 0.0
+
+    def begin(self, setup: Setup) -> View:
+        self._history = str(setup)
+        if not self._state().exists():
+            self._unpacked = ""
+            self._save(Outcome(), super().begin(setup))
+        return self._load()[1]
+
+    def perform(self, step: Step) -> tuple[Outcome, View]:
+        former, self._history = self._history, f"{self._history}; {step}"
+        if not self._state().exists():
+            if self._unpacked != former:
+                shutil.rmtree(self.folder, ignore_errors=True)
+                with tarfile.open(self._state(former).with_suffix(".tar")) as tar:
+                    tar.extractall(self.folder, filter="fully_trusted")  # noqa: S202 - it has packed them itself
+            self._unpacked = ""
+            self._save(*super().perform(step))
+        return self._load()
+
+    def _state(self, history: str = "") -> Path:
+        return self._saved / hashlib.sha256((history or self._history).encode()).hexdigest()[:20]
+
+    def _save(self, outcome: Outcome, seen: View) -> None:
+        with tarfile.open(self._state().with_suffix(".tar"), "w:gz", compresslevel=1) as tar:
+            tar.add(self.folder, ".")
+        self._state().write_bytes(pickle.dumps((outcome, seen)))
+        self._unpacked = self._history
+
+    def _load(self) -> tuple[Outcome, View]:
+        return pickle.loads(self._state().read_bytes())  # noqa: S301 - it has written them itself
+
+    # --- the hosts
+
+    def _cluster(self) -> Cluster:
+        cluster = Cluster(self.folder, masters=0)
+        cluster.collection = self._collection
+        return cluster
+
+    def _host(self, name: str) -> Host:
+        return Host(self.folder / "hosts", name)
+
+    def _all(self) -> list[Host]:
+        return self._host("m1").everyone()
+
+    def _prepare(self) -> dict:
+        return {name: value for name, value in self._cluster().variables.items() if name != "etcd_snapshot_destination"}
+
+    def _create(self, name: str) -> dict:
+        cluster = self._cluster()
+        cluster.add("workers", name, f"198.18.{1 if name.startswith('m') else 2}.{int(name[1:])}")
+        return cluster.groups["workers"][name]
+
+    def _change_host(self, name: str, verb: str) -> None:
+        host = self._host(name)
+        if verb == "empty":
+            host.empty()
+        else:
+            host.state.update(FAULTS[verb])
+            host.save()
+
+    def _hosts(self) -> dict[str, view.Host | None]:
+        return {host.name: None if host.state.get("dead") else _seen(host) for host in self._all()}
+
+    def _run(self, step: Step, arguments: list[str]) -> Outcome:
+        cluster, outages = self._cluster(), _Outages(self)
+        cluster.inventory, cluster.watch = self.checkout(step.subject), outages.watch
+        inventory = json.loads((cluster.inventory / view.INVENTORY).read_text())
+        cluster.variables = inventory.pop("all")["vars"]
+        cluster.groups = {group: one["hosts"] for group, one in inventory.items()}
+        run = cluster.playbook(step.verb, *arguments, kill_after=step.kill_after)
+        self.runs, self.cpu = self.runs + 1, self.cpu + run.cpu
+        if NO_ANSWER in run.output:
+            raise NotImplementedError(f"'{step}': {run.output[run.output.index(NO_ANSWER) :][:3000]}")
+        return Outcome(run.code, run.output, tuple(outages.found))
+
+
+def _seen(host: Host) -> view.Host:
+    files = {path: text for path, text in host.state["contents"].items() if path in view.PATHS}
+    if host.path(view.RECORDS).exists():
+        files[view.RECORDS] = host.path(view.RECORDS).read_text()
+    state = json.dumps(
+        [files, *(host.state[part] for part in ("artifacts", "certificates", "components", "data", "files"))], sort_keys=True
+    )
+    return view.Host(files, hashlib.sha256(state.encode()).hexdigest(), not host.api_problem(), tuple(host.tokens()))
+
+
+class _Outages:
+    """Notes what is down after each change. A played restart takes no time, so it lasts until the run asks anybody about anything."""
+
+    def __init__(self, world: PlayedWorld) -> None:
+        self._world = world
+        self._down = self._look()
+        self._restarting: dict[str, set[str]] = {kind: set() for kind in self._down}
+        self.found: list[Outage] = []
+
+    def _look(self) -> dict[str, set[str]]:
+        masters = [host for host in self._world._all() if host.name.startswith("m")]
+        stores = [store for host in masters if (store := host.store()) and store.ready()]
+        voters = {one["name"] for store in stores for one in store.members if not one["learner"] and one["id"] not in store.live()}
+        lost = set() if stores else {host.name for host in masters if host.store()}
+        return {"etcd": voters | lost, "kube-apiserver": {host.name for host in masters if host.api_problem()}}
+
+    def watch(self, name: str, module: str, arguments: dict, answer: dict) -> None:
+        if module != "components":
+            self._restarting = {kind: set() for kind in self._down}
+        if not answer.get("changed") or arguments.get("_ansible_check_mode") or module not in ("components", "etcd_member", "host_reset"):
+            return
+        former, self._down = self._down, self._look()
+        for kind, down in self._down.items():
+            if answer.get("actions", {}).get(kind) == "restart" and name not in former[kind]:
+                self._restarting[kind].add(name)
+            if taken := self._restarting[kind] | (down - former[kind]):
+                self.found.append(Outage(kind, frozenset(down | taken), frozenset(taken)))

@@ -1,0 +1,181 @@
+"""Draws sequences with Hypothesis.
+
+A run costs seconds, so steps are not drawn evenly. A sequence begins with a past from a short list, which leaves checkouts of different ages and
+is run only once. Then come episodes: a few steps that belong together, in which an outdated checkout, a limit, a lost host or a kill is likely.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+import hypothesis
+from hypothesis import configuration, strategies
+
+from tests.bench.played.cluster import ROOT
+from tests.simulation import steps
+from tests.simulation.steps import Sequence, Setup
+
+PLAYED = (
+    Setup(1, remote=True, pool=True),
+    Setup(1),
+    Setup(3, remote=True, pool=True),
+    Setup(1),
+    Setup(1, remote=True, pool=True),
+    Setup(3),
+)
+REAL = (Setup(3, remote=True, pool=True), Setup(3))
+PASTS = (
+    "",
+    "anna: rotate_keys",
+    "anna: rotate_keys rotate_token_seconds=0",
+    "anna: rotate_ca rotate_until=use; carl: copy anna",
+    "anna: rotate_ca rotate_until=use; carl: copy anna; anna: rotate_ca",
+    "anna: add w2; anna: site; carl: copy anna; anna: remove remove_hosts=w2 remove_compromised=true",
+)
+NEW_TOKEN = "anna: set token_version=2; anna: site"
+PKI_FILES = (
+    "encryption/keys.json",
+    "etcd/ca.key",
+    "kubernetes/ca.key",
+    "service_account/signing.key",
+    "encryption/former.json",
+    "rotation.json",
+)
+EXAMPLES = 30
+
+
+class _Writer:
+    """Writes one sequence. Each method that it draws from is an episode."""
+
+    def __init__(self, draw: Callable, *, real: bool) -> None:
+        self._draw, self._real = draw, real
+        self.setup: Setup = self._one(*(REAL if real else PLAYED))
+        self.texts: list[str] = []
+        self._checkouts, self._masters = ["bert", "anna"], self.setup.members
+        self._say("anna: backup; bert: copy anna")
+        self._say(self._one(*PASTS, *[NEW_TOKEN] * self.setup.pool))
+        episodes = (self.run, self.edit, self.interrupt, self.lose_host, self.restore, self.damage, self.grow, self.shrink, self.interrupt)
+        for _episode in range(self._one(2, 3)):
+            self._one(*episodes)()
+
+    def _one(self, *choices):
+        return self._draw(strategies.sampled_from(choices))
+
+    def _say(self, text: str) -> None:
+        self.texts += [part.strip() for part in text.split(";") if part]
+        if "carl: c" in text and "carl" not in self._checkouts:
+            self._checkouts.insert(0, "carl")
+
+    def _who(self) -> str:
+        return self._one(*self._checkouts)
+
+    def _limit(self) -> str:
+        return self._one("", " --limit=w1", f" --limit={self._masters[-1]}", "", " --limit=m1")
+
+    def _command(self) -> str:
+        site = f"site{self._limit()}"
+        reading = ("status", "site --check", "drill")
+        rotating = ("rotate_keys", "rotate_ca rotate_only=etcd rotate_until=add", "rotate_ca rotate_only=kubernetes")
+        return self._one(
+            site, "backup", site, f"renew_certificates pki_renew=all{self._limit()}", self._one(*reading), self._one(*rotating)
+        )
+
+    def _setting(self) -> str:
+        return f"{self._one('api_flag', 'etcd_flag', 'kubelet_flag', *['token_version'] * self.setup.pool)}={self._one(2, 3)}"
+
+    def _restore(self) -> str:
+        snapshot = self._one("latest", "latest", "first") if self.setup.remote else self._one("last", "first")
+        return f"restore restore_snapshot={snapshot}{self._one('', '', ' restore_older_keys=true')}"
+
+    def _successor(self, who: str) -> str:
+        """The same checkout, or a new one that is as current."""
+        if not (verb := self._one("", "copy", *["clone"] * self.setup.remote)) or who == "carl":
+            return who
+        self._say(f"carl: {verb} {who}")
+        return "carl"
+
+    def run(self) -> None:
+        self._say(f"{self._who()}: {self._command()}")
+
+    def edit(self) -> None:
+        who = self._who()
+        self._say(f"{who}: set {self._setting()}; {who}: site{self._limit()}")
+
+    def interrupt(self) -> None:
+        who, host = self._one("anna", "anna", self._who()), self._one(*self._masters, "w1")
+        upgrade = () if self._real else ("upgrade",)
+        command = self._one("rotate_keys", "site", "rotate_ca rotate_only=kubernetes", self._restore(), "backup", *upgrade)
+        if command in ("site", "upgrade"):
+            self._say(f"{who}: set {self._setting() if command == 'site' else 'minor=1.37'}")
+        if self._real or self._one(True, True, False):
+            self._say(f"{who}: {command} killed={host}:{self._one(*range(1, 3 if command in ('site', 'backup') or host == 'w1' else 9))}")
+        else:
+            self._say(f"{host}: fill_disk; {who}: {command}; {host}: free_disk")
+        if self._one(False, True):
+            self.run()
+        self._say(f"{self._successor(who)}: {command}")
+
+    def lose_host(self) -> None:
+        host, who = self._one(*reversed(self._masters), "w1"), self._who()
+        if self._one(True, False):
+            self._say(f"{host}: empty; {who}: site{self._one(f' --limit={host}', '')}")
+        else:
+            self._say(f"{host}: stop; {who}: set {self._setting()}; {who}: {self._command()}; {host}: start")
+
+    def restore(self) -> None:
+        if self._one(True, False):
+            self._say(f"{','.join(self._masters)}: empty")
+        self._say(f"{self._successor(self._who())}: {self._restore()}")
+        self.run()
+
+    def damage(self) -> None:
+        self._say("carl: copy anna")
+        self._say(self._one("carl: copy_pki bert", f"carl: delete {self._one(*PKI_FILES)}"))
+        self._say(f"carl: {self._one('backup', self._command(), self._restore())}; anna: {self._one('site --check', 'backup', 'status')}")
+
+    def grow(self) -> None:
+        who, host = self._who(), self._one(f"m{len(self._masters) + 1}", "w3")
+        self._masters = self._masters + [host] * host.startswith("m")
+        self._say(f"{who}: add {host}; {who}: site{self._one(f' --limit={host}', '')}")
+        self.run()
+
+    def shrink(self) -> None:
+        if not (others := ",".join(self._masters[1:])):
+            self.grow()
+        elif self._one(True, False):
+            self._say(f"carl: copy {self._one('anna', 'bert')}; carl: drop {others}; carl: {self._command()}")
+        else:
+            self._say(f"anna: remove remove_hosts={others} remove_force=true")
+            self.run()
+
+
+def strategy(*, real: bool = False) -> strategies.SearchStrategy[Sequence]:
+    """With C(real), only steps that the lab can take."""
+
+    @strategies.composite
+    def sequences(draw: Callable) -> Sequence:
+        writer = _Writer(draw, real=real)
+        return Sequence(writer.setup, tuple(map(steps.step, writer.texts)))
+
+    return sequences()
+
+
+def of_seed(seed: int, *, real: bool = False) -> Sequence:
+    """The last of some examples, because Hypothesis begins with the simplest ones for every seed."""
+    drawn: list[Sequence] = []
+    configuration.set_hypothesis_home_dir(ROOT / ".cache/hypothesis")
+
+    @hypothesis.seed(seed)
+    @hypothesis.settings(
+        max_examples=EXAMPLES,
+        database=None,
+        deadline=None,
+        phases=[hypothesis.Phase.generate],
+        suppress_health_check=list(hypothesis.HealthCheck),
+    )
+    @hypothesis.given(strategy(real=real))
+    def collect(sequence: Sequence) -> None:
+        drawn.append(sequence)
+
+    collect()
+    return drawn[-1]

@@ -1,0 +1,96 @@
+"""Sequences of steps, and their text. A sequence is a cluster and its steps, separated by semicolons:
+
+    masters=3 remote pool; bert: copy anna; anna: rotate_keys killed=m2:3; m3: empty; bert: site --limit=m3
+
+The cluster has the worker w1, and anna has built it. The subject of a step is a checkout, or hosts:
+
+    NAME: PLAYBOOK [--OPTION] [VARIABLE=VALUE] [killed=HOST:N]   the run is killed after its N-th change of this host
+    NAME: copy OTHER                 the whole folder of another checkout, as it is now
+    NAME: copy_pki OTHER             only its pki
+    NAME: clone OTHER                only its inventory, as on a new control node
+    NAME: add HOST, drop HOST,HOST   edit the inventory. A master that is added is no member of etcd
+    NAME: set SETTING=VALUE          api_flag, etcd_flag, kubelet_flag or token_version to a number, or minor to a minor version
+    NAME: delete PATH                a file of pki
+    HOST,HOST: stop, start, empty, fill_disk, free_disk
+
+restore needs no confirmation here, and restore_snapshot may also be first or last: of the snapshots in the checkout.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+
+FIRST = "anna"
+CHECKOUT_VERBS = ("copy", "copy_pki", "clone", "add", "drop", "set", "delete")
+HOST_VERBS = ("stop", "start", "empty", "fill_disk", "free_disk")
+KILLED = "killed="
+
+
+@dataclasses.dataclass(frozen=True)
+class Setup:
+    masters: int = 1
+    remote: bool = False
+    pool: bool = False
+
+    def __str__(self) -> str:
+        return f"masters={self.masters}" + " remote" * self.remote + " pool" * self.pool
+
+    @property
+    def members(self) -> list[str]:
+        return [f"m{number}" for number in range(1, self.masters + 1)]
+
+
+@dataclasses.dataclass(frozen=True)
+class Step:
+    subject: str
+    verb: str
+    words: tuple[str, ...] = ()
+
+    def __str__(self) -> str:
+        return " ".join((f"{self.subject}:", self.verb, *self.words))
+
+    @property
+    def is_run(self) -> bool:
+        return self.verb not in (*CHECKOUT_VERBS, *HOST_VERBS)
+
+    @property
+    def command(self) -> tuple[str, ...]:
+        """The playbook and its arguments, without the interruption."""
+        return (self.verb, *(word for word in self.words if not word.startswith(KILLED)))
+
+    @property
+    def kill_after(self) -> tuple[str, int] | None:
+        host, _colon, number = self.value("killed").partition(":")
+        return (host, int(number)) if host else None
+
+    def value(self, name: str) -> str:
+        """Of an option or a variable; empty if the step does not have it."""
+        return next((word.partition("=")[2] for word in self.words if word.startswith(f"{name}=")), "")
+
+    def names(self, *variables: str) -> set[str]:
+        return {name for variable in variables for name in self.value(variable).split(",") if name}
+
+
+@dataclasses.dataclass(frozen=True)
+class Sequence:
+    setup: Setup
+    steps: tuple[Step, ...]
+
+    def __str__(self) -> str:
+        return "; ".join(map(str, (self.setup, *self.steps)))
+
+
+def step(text: str) -> Step:
+    if not (found := re.fullmatch(r"\s*([a-z][\w,]*):\s+(\w+)(.*)", text, re.DOTALL)):
+        raise ValueError(f"'{text.strip()}' is no step. Write 'SUBJECT: VERB ARGUMENTS', such as 'anna: site --limit=w1'.")
+    return Step(found[1], found[2], tuple(found[3].split()))
+
+
+def sequence(text: str) -> Sequence:
+    head, *rest = text.strip().rstrip(";").split(";")
+    if not (found := re.fullmatch(r"masters=([135])( remote)?( pool)?", " ".join(head.split()))):
+        raise ValueError(
+            f"'{head.strip()}' is no cluster. Begin with 'masters=1', 'masters=3' or 'masters=5', then 'remote' and 'pool' if wanted."
+        )
+    return Sequence(Setup(int(found[1]), remote=bool(found[2]), pool=bool(found[3])), tuple(map(step, rest)))

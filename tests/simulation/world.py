@@ -1,0 +1,130 @@
+"""Checkouts and a remote in a folder, and the steps on them. A subclass brings the hosts."""
+
+from __future__ import annotations
+
+import abc
+import json
+import shutil
+from collections.abc import Callable
+from pathlib import Path
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from tests.simulation import keys, view
+from tests.simulation.steps import FIRST, HOST_VERBS, Setup, Step
+from tests.simulation.view import Outcome, View
+
+POOL = {"network": "10.0.1.0/24", "maximum": 5}
+SETTINGS: dict[str, Callable[[str], dict]] = {
+    "api_flag": lambda number: {"masters_api_server_flags": {"event-ttl": f"{number}h"}},
+    "etcd_flag": lambda number: {"etcd_flags": {"snapshot-count": 10000 + int(number)}},
+    "kubelet_flag": lambda number: {"workers_kubelet_flags": {"v": int(number)}},
+    "minor": lambda minor: {"cluster_version": _component_table.versions(minor)["kubernetes"]},
+    "token_version": lambda number: {"cluster_pools": {"web": {**POOL, "token_version": int(number)}}},
+}
+GIVEN = {
+    "restore": ["restore_confirmed=kubernetes"],
+    # No workloads are restarted, and no user data goes to a cloud.
+    "rotate_ca": ["rotate_ignore_outdated_clients=true"],
+    "upgrade": ["upgrade_minor=true"],
+}
+
+
+class World(abc.ABC):
+    def __init__(self, folder: Path) -> None:
+        self.folder, self.remote = folder, folder / "remote"
+
+    @abc.abstractmethod
+    def _prepare(self) -> dict:
+        """Begin without hosts. Returns the variables that the hosts need."""
+
+    @abc.abstractmethod
+    def _create(self, name: str) -> dict:
+        """Create an empty host, unless it exists. Returns its variables."""
+
+    @abc.abstractmethod
+    def _change_host(self, name: str, verb: str) -> None: ...
+
+    @abc.abstractmethod
+    def _run(self, step: Step, arguments: list[str]) -> Outcome: ...
+
+    @abc.abstractmethod
+    def _hosts(self) -> dict[str, view.Host | None]: ...
+
+    def checkout(self, name: str) -> Path:
+        return self.folder / "checkouts" / name
+
+    def begin(self, setup: Setup) -> View:
+        """Empty hosts, and the first checkout with their inventory."""
+        shutil.rmtree(self.folder, ignore_errors=True)
+        self.remote.mkdir(parents=True)
+        self.checkout(FIRST).mkdir(parents=True)
+        # Few copies are kept, so that retention has work to do.
+        variables = {**self._prepare(), "pki_archive_passphrase": keys.PASSPHRASE, "pki_archive_keep": 1, "cluster_remote_keep": 2}
+        if setup.remote:
+            variables["cluster_remote"] = str(self.remote)
+        if setup.pool:
+            variables.update(SETTINGS["token_version"]("1"), artifacts_mirror="http://mirror.invalid")
+        groups = {"masters": {name: self._create(name) for name in setup.members}, "workers": {"w1": self._create("w1")}}
+        groups["etcd"] = {name: {} for name in setup.members}
+        inventory = {"all": {"vars": variables}, **{group: {"hosts": hosts} for group, hosts in groups.items()}}
+        (self.checkout(FIRST) / view.INVENTORY).write_text(json.dumps(inventory))
+        return self.view()
+
+    def perform(self, step: Step) -> tuple[Outcome, View]:
+        outcome = Outcome()
+        if step.verb in HOST_VERBS:
+            for name in step.subject.split(","):
+                self._change_host(name, step.verb)
+        elif step.verb in ("copy", "copy_pki", "clone"):
+            self._copy(step)
+        elif step.verb == "delete":
+            (self.checkout(step.subject) / "pki" / step.words[0]).unlink(missing_ok=True)
+        elif not step.is_run:
+            self._edit(step)
+        else:
+            outcome = self._run(step, self._arguments(step))
+            if outcome.code == 0 and step.value("remove_hosts") and "--check" not in step.words:
+                # As the run tells its user.
+                self._edit(Step(step.subject, "drop", (step.value("remove_hosts"),)))
+        return outcome, self.view()
+
+    def view(self) -> View:
+        checkouts = {path.name: _files(path) for path in sorted((self.folder / "checkouts").iterdir())}
+        return View(self._hosts(), checkouts, _files(self.remote))
+
+    def _copy(self, step: Step) -> None:
+        part = "pki" if step.verb == "copy_pki" else ""
+        source, target = self.checkout(step.words[0]) / part, self.checkout(step.subject) / part
+        shutil.rmtree(target, ignore_errors=True)
+        if step.verb == "clone":
+            target.mkdir()
+            shutil.copy(source / view.INVENTORY, target)
+        elif source.exists():
+            shutil.copytree(source, target)
+
+    def _edit(self, step: Step) -> None:
+        path, (argument,) = self.checkout(step.subject) / view.INVENTORY, step.words
+        inventory = json.loads(path.read_text())
+        if step.verb == "set":
+            name, _equals, value = argument.partition("=")
+            inventory["all"]["vars"].update(SETTINGS[name](value))
+        elif step.verb == "add":
+            inventory["masters" if argument.startswith("m") else "workers"]["hosts"][argument] = self._create(argument)
+        else:
+            for group in ("etcd", "masters", "workers"):
+                inventory[group]["hosts"] = {
+                    name: one for name, one in inventory[group]["hosts"].items() if name not in argument.split(",")
+                }
+        path.write_text(json.dumps(inventory))
+
+    def _arguments(self, step: Step) -> list[str]:
+        saved = sorted(path.name for path in self.checkout(step.subject).glob("snapshots/*.db")) or ["none.db"]
+        paths = {
+            f"restore_snapshot={word}": f"restore_snapshot=snapshots/{name}" for word, name in (("first", saved[0]), ("last", saved[-1]))
+        }
+        words = [paths.get(word, word) for word in (*step.command[1:], *GIVEN.get(step.verb, ()))]
+        return [word if word.startswith("-") else f"--extra-vars={word}" for word in words]
+
+
+def _files(folder: Path) -> view.Files:
+    return {str(path.relative_to(folder)): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
