@@ -26,6 +26,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _model as _status_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _page, _report
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import BROKEN, HEALTHY, WARNING
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _finding
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "backup_days": {"type": "int", "default": 7},
@@ -117,6 +118,7 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
         backup=memory.found.backup["time"],
         backup_has_keys=memory.found.backup["keys"],
         drill=_status_model.Drill(*(memory.found.drill[name] for name in ("time", "snapshot", "begun"))),
+        outdated=tuple(_finding.Finding(_finding.Kind[one["kind"]], one["what"], one["remedy"]) for one in memory.outdated),
         settings=_status_model.Settings(
             inventory=inventory_options(task_vars.get("ansible_inventory_sources") or []),
             coredns=arguments["coredns"],

@@ -78,6 +78,8 @@ def findings(facts: Facts) -> list[Finding]:
 def categories(facts: Facts, found: Iterable[Finding]) -> dict[str, str]:
     """The state of each category. It is UNKNOWN if it could not be checked."""
     states = dict.fromkeys(CATEGORIES, HEALTHY)
+    if facts.is_locked_out:
+        states[API] = UNKNOWN
     if not facts.api.complete:
         states.update(dict.fromkeys((NODES, DNS, ADDONS), UNKNOWN))
     elif all(_category_of(addon.name) == DNS for addon in facts.api.addons):
@@ -277,6 +279,8 @@ def _events(facts: Facts, reported: Collection[str]) -> Iterator[Finding]:
 
 def _api(facts: Facts, reported: Collection[str]) -> Iterator[Finding]:
     api, masters = facts.api, facts.topology["masters"]
+    if facts.is_locked_out:
+        return
     if api.problem and not set(masters) <= set(reported):
         # With --limit, the run may have no master.
         state = BROKEN if facts.hosts.keys() & set(masters) else WARNING

@@ -23,6 +23,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network, _network_findings, _system_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _finding
 
 KEYS = {
     "/etc/kubernetes/kube-apiserver/encryption.yaml": "encryption",
@@ -239,6 +240,7 @@ class Facts:
         backup: time of the last good run of the playbook backup, as the cluster has recorded it; 0 if there is none.
         backup_has_keys: whether that run has saved the CAs and keys.
         drill: the drills of the latest backup.
+        outdated: what masters have said against the inventory and pki of this control node.
         settings: settings of the inventory.
     """
 
@@ -254,7 +256,16 @@ class Facts:
     backup: float = 0.0
     backup_has_keys: bool = False
     drill: Drill = Drill()
+    outdated: tuple[_finding.Finding, ...] = ()
     settings: Settings = dataclasses.field(default_factory=Settings)
+
+    def is_outdated(self, kinds: Collection[_finding.Kind]) -> bool:
+        return any(one.kind in kinds for one in self.outdated)
+
+    @property
+    def is_locked_out(self) -> bool:
+        """Whether API servers refuse this control node, because it has other CAs. That says nothing about their health."""
+        return not self.api.answers and self.is_outdated([_finding.Kind.OTHER_AUTHORITIES])
 
 
 # --- values from hosts -------------------------------------------------------------------------------------------------

@@ -34,13 +34,16 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
     playbook,
     ssh,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Kind
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._hearing import KEY_KINDS
 
 NEARLY_ALL = 0.8
+HOST_KINDS = (Kind.RUNNING_HOST, Kind.DEAD_HOST, Kind.OTHER_KIND)
 
 
 def findings(facts: Facts) -> Iterator[Finding]:
     """All findings of these categories. None of them has its cause in another one."""
-    for check in (_certificates_of_hosts, _authorities, _keys, _backups, _drill, _versions, _hosts, _room, _inventory):
+    for check in (_certificates_of_hosts, _authorities, _keys, _backups, _drill, _versions, _hosts, _room, _checkout, _inventory):
         yield from check(facts)
 
 
@@ -71,6 +74,9 @@ def _ends(not_after: float, now: float) -> str:
 
 
 def _authorities(facts: Facts) -> Iterator[Finding]:
+    # The dates and rotations in an outdated pki are not those of the cluster.
+    if facts.is_outdated(KEY_KINDS):
+        return
     for name, not_after in facts.authorities.items():
         if not_after - facts.now < _authority_apply.ENDS_SOON_DAYS * DAY:
             state = BROKEN if not_after <= facts.now else WARNING
@@ -80,7 +86,7 @@ def _authorities(facts: Facts) -> Iterator[Finding]:
 
 
 def _rotation(facts: Facts, category: str, name: str, names: Sequence[str]) -> Iterator[Finding]:
-    if names:
+    if names and not facts.is_outdated(KEY_KINDS):
         what = f"the rotation of {', '.join(names)} has not ended"
         yield Finding(WARNING, category, what, playbook(facts, name, f"-e rotate_only={','.join(names)}"))
 
@@ -186,6 +192,12 @@ def _room(facts: Facts) -> Iterator[Finding]:
         yield Finding(WARNING, NETWORK, what, "kubectl get nodes --output=custom-columns=NAME:.metadata.name,SUBNET:.spec.podCIDR")
 
 
+def _checkout(facts: Facts) -> Iterator[Finding]:
+    """The cluster may be well, and other control nodes may be current."""
+    for one in facts.outdated:
+        yield Finding(WARNING, KEYS if one.kind in KEY_KINDS else INVENTORY, f"site would refuse this checkout. {one.what}", one.remedy)
+
+
 def _inventory(facts: Facts) -> Iterator[Finding]:
     """Differences between the inventory and the cluster that are visible without a plan."""
     topology, site = facts.topology, playbook(facts, "site")
@@ -198,7 +210,9 @@ def _inventory(facts: Facts) -> Iterator[Finding]:
     ):
         what = f"{show_hosts(nodes)} {are(nodes)} in the cluster, but not in the inventory"
         yield Finding(WARNING, INVENTORY, what, f"kubectl describe node {nodes[0]}")
-    if members := sorted({member.name for member in facts.etcd.members} - set(topology["etcd"])):
+    members = sorted({member.name for member in facts.etcd.members} - set(topology["etcd"]))
+    # The witness names them too, and knows whether they run.
+    if members and not facts.is_outdated(HOST_KINDS):
         what = f"{show_hosts(members)} {are(members)} in etcd, but not in the inventory"
         yield Finding(WARNING, INVENTORY, what, playbook(facts, "remove", f"-e remove_members={members[0]}", "--check"))
     for member, spare in topology["etcd_replaced"].items():

@@ -12,6 +12,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _findings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Addon, Certificate, Etcd, Member, Node, Server
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Finding, Kind
 
 from .examples import DAY, MASTERS, NOW, UNREACHABLE, facts, host
 
@@ -445,3 +446,33 @@ def test_virtual_address_is_on_one_master(holders, where):
 
 def test_policies_without_an_engine():
     assert shown({"hosts": {"m1": {"policies": ("shop/deny",)}}}) == ["w network: nothing enforces the NetworkPolicies shop/deny"]
+
+
+@pytest.mark.parametrize(
+    ("kind", "changes", "category"),
+    [
+        pytest.param(Kind.OLDER_TOKEN, {}, "inventory", id="token"),
+        pytest.param(
+            Kind.RUNNING_HOST,
+            {"etcd": {"members": (Member("m1", leader=True), *map(Member, ("m2", "m3", "m4")))}},
+            "inventory",
+            id="member",
+        ),
+        pytest.param(Kind.OLDER_KEYS, {"rotations": ("encryption", "etcd"), "authorities": {"etcd": NOW - DAY}}, "keys", id="old pki"),
+        pytest.param(Kind.OTHER_AUTHORITIES, {"api": {"servers": NO_ANSWER, "nodes": {}, "addons": ()}}, "keys", id="refused by the API"),
+    ],
+)
+def test_outdated_checkout_is_one_warning(kind, changes, category):
+    outdated = facts(**changes, outdated=(Finding(kind, "It is old", "Update it"),))
+    [found] = _findings.findings(outdated)
+    assert (found.state, found.category, found.what.endswith("It is old"), found.command) == ("warning", category, True, "Update it")
+    assert _findings.categories(outdated, [found])["api"] == ("unknown" if "api" in changes else "healthy")
+
+
+def test_outdated_checkout_hides_nothing_that_is_broken():
+    stopped = {"m2": units(["etcd", "master", "node", "containerd"], **{"kube-apiserver": "failed"})}
+    for kind, changes in (
+        (Kind.OLDER_KEYS, {"servers": {"m2": "no answer"}}),
+        (Kind.OTHER_AUTHORITIES, {"hosts": stopped, "api": {"servers": NO_ANSWER}}),
+    ):
+        assert [one[:5] for one in shown({**changes, "outdated": (Finding(kind, "It is old", "Update it"),)})] == ["b api", "w key"]
