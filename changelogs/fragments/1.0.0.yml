@@ -11,6 +11,7 @@ release_summary: |
   Settings follow the size of the cluster, Events can have an etcd of their own, and a few broken workers do not stop a run.
   A lock on the cluster keeps the runs of several control nodes apart, and ``history`` says who has changed what.
   The cluster keeps its own records. A bucket or a folder can keep the keys and the backups, and new clusters save daily snapshots.
+  A run refuses an inventory or keys that are older than the cluster. ``restore`` finds the keys of a snapshot, and ``drill`` proves that a backup restores.
   For pipelines, a check writes its plan as JSON and Markdown and can fail on drift, and a run can be held to an approved plan.
 
   It works with ansible-core 2.18 to 2.22, and needs no ``ansible.cfg``.
@@ -33,6 +34,14 @@ breaking_changes:
   - rotate_ca - ``rotate_accept_clients`` is called ``rotate_ignore_outdated_clients``.
   - container_runtime - the runtime also looks for plugins in ``/opt/cni/bin``. The next ``site`` restarts it on one node after the other. Pods keep running.
   - all playbooks - a run restarts etcd or an API server only if it reaches a majority of the masters and members, also with ``--limit``.
+  - >-
+    all playbooks - a run refuses an inventory that lacks masters or members of etcd. Take hosts out of the cluster with ``remove``. If no master runs any more,
+    confirm that with ``cluster_lost_hosts``.
+  - restore - a ``pki`` that is older than the cluster or the snapshot needs ``restore_older_keys=true``. An older snapshot needs no older ``pki``.
+  - >-
+    backup - it fails if it has a passphrase but cannot save the keys of the snapshot. Run it once from the folder with the current ``pki``, and install its
+    timer again: the former one may save no keys.
+  - pools - a pool that was deleted needs a higher ``token_version`` to come back. The next ``site`` restarts the approver and updates the nodes of pools.
   - roles - only ``cluster`` runs alone. The others fail and name the playbook to run.
   - all playbooks - a file or directory that is renamed as a backup is called ``PATH.backup-TIME`` instead of ``PATH.aside-TIME``.
 deprecated_features:
