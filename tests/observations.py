@@ -65,3 +65,9 @@ def built_as(name, address, *, components=("kubelet",)):
         "certificates": {path: {"pem": certificate.public_bytes(serialization.Encoding.PEM).decode()}},
         "components": {component: {"unit": {"active": "active", "process": True}} for component in components},
     }
+
+
+def testimony(**said):
+    """What the module witness returns on an empty host, but for some fields."""
+    lists = {name: [] for name in ("components", "encryption_keys", "endpoints", "nodes")}
+    return {**lists, "contents": {}, "digests": {}, "members": None, "masters": None, **said}

@@ -88,7 +88,8 @@ class ActionModule(_host_action.HostAction):
             answer = {"failed": True, "msg": str(error)}
         if answer.get("failed"):
             return _testimony.Testimony(host, silence=one_line(str(answer.get("msg") or "")) or "it is unreachable")
-        return _testimony.parse(host, plain(answer.get("testimony")))
+        said = _testimony.parse(host, plain(answer.get("testimony")))
+        return said if arguments["all_nodes"] else dataclasses.replace(said, nodes=())
 
 
 def _so_far(memory: _memory.Memory, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, begins: bool) -> _hearing.Hearing:

@@ -138,6 +138,7 @@ def testify(question: Mapping[str, Any]) -> dict[str, Any]:
         "encryption_keys": _components_observe.named_keys([question["encryption"]]),
         "members": _peers_observe.members(connection, expected=question["members"]) if "etcd" in records else None,
         "masters": _peers_observe.masters(port=question["port"], balancer=balancer, expected=question["masters"]) if is_master else None,
+        "endpoints": _peers_observe.endpoints("".join(map(_text, question["storage"])), expected=list(question["members"].values())),
         "nodes": list(nodes or ()),
     }
 

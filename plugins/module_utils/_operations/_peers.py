@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 import urllib.parse
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import Member
@@ -16,6 +16,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import n
 MASTER_LABEL = "node-role.kubernetes.io/control-plane"
 SERVER = re.compile(r"(?m)^ *server (\S+) ([\d.]+):(\d+)")
 """An API server in the configuration of the load balancer."""
+ENDPOINT = re.compile(r"\b(?!127\.)(\d+\.\d+\.\d+\.\d+):(2379)\b")
+"""A member of etcd in the unit of the API server, or in the configuration of its load balancer."""
 
 Target = tuple[str, int]
 Probe = Callable[[Sequence[Target]], Iterable[bool]]
@@ -37,6 +39,12 @@ def masters(nodes: Mapping[str, Target], *, balancer: str, expected: Mapping[str
     balanced = {node_name(name): (address, int(port)) for name, address, port in SERVER.findall(balancer)}
     others = _others({**balanced, **nodes}, expected=expected, probe=probe)
     return [one for one in others if one["runs"] or one["name"] in balanced.keys() & nodes.keys()]
+
+
+def endpoints(configuration: str, *, expected: Collection[str], probe: Probe) -> list[dict[str, Any]]:
+    """The running members that an API server uses, at other addresses than the expected ones. Their names are not known."""
+    found = {address: (address, int(port)) for address, port in ENDPOINT.findall(configuration) if address not in expected}
+    return [one for one in _others(found, expected={}, probe=probe) if one["runs"]]
 
 
 def _others(found: Mapping[str, Target], *, expected: Mapping[str, str], probe: Probe) -> list[dict[str, Any]]:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import concurrent.futures
 import contextlib
 import socket
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _model
@@ -36,6 +36,10 @@ def masters(*, port: int, balancer: str, expected: Mapping[str, str]) -> dict[st
     addresses = _observe.node_addresses(f"https://127.0.0.1:{port}", selector=_peers.MASTER_LABEL)
     nodes = {name: (address, port) for name, address in (addresses or {}).items()}
     return {"is_current": addresses is not None, "others": _peers.masters(nodes, balancer=balancer, expected=expected, probe=_probe)}
+
+
+def endpoints(configuration: str, *, expected: Collection[str]) -> list[dict[str, Any]]:
+    return _peers.endpoints(configuration, expected=expected, probe=_probe)
 
 
 def _probe(targets: Sequence[_peers.Target]) -> list[bool]:

@@ -79,8 +79,9 @@ class Hearing:
 
     def needs(self, host: str) -> bool:
         """Whether the answer of a host could change the verdict."""
-        trusted = self._trusted()
-        if host in self.topology["etcd"] and not any(one.members and one.members.is_current for one in trusted):
+        lists = [one.members for one in self._trusted() if one.members and one.members.is_current]
+        # Without an API server, most members have to tell of the keys.
+        if host in self.topology["etcd"] and (all(one.others for one in lists) or not self._has_api_server()):
             return True
         if host in self.topology["masters"]:
             # A master may have come back from an old disk image. The records on the others tell of that.
@@ -111,6 +112,9 @@ class Hearing:
         masters = self._masters()
         return [one for one in masters if one.has_api_server] or [one for one in masters if one.certificates and not self._unconfirmed()]
 
+    def _has_api_server(self) -> bool:
+        return any(one.has_api_server for one in self._masters())
+
     def _agreeing(self) -> list[Testimony]:
         return [one for one in self._witnesses() if not any(_key_findings.differences(self.keys, one))]
 
@@ -122,21 +126,30 @@ class Hearing:
             *(one for one in self.heard if one.host in self.topology["etcd"] and one not in witnesses),
         ]
 
-    def _unconfirmed(self) -> list[Testimony]:
-        return [one for one in self._masters() if one.silence and one.host not in self.lost]
+    def _unconfirmed(self, kind: str = "masters") -> list[Testimony]:
+        return [one for one in self.heard if one.silence and one.host in self.topology[kind] and one.host not in self.lost]
 
     def _is_new(self) -> bool:
-        return not self._witnesses() and not any(one.silence for one in self._masters()) and not any(one.components for one in self.heard)
+        may_hide = any(one.silence for one in self._masters()) or (self.keys.authorities and self._unconfirmed("etcd"))
+        return not may_hide and not self._witnesses() and not any(one.components for one in self.heard)
 
     def _of_keys(self) -> Iterator[Finding]:
         witnesses = self._witnesses()
         found = [*_key_findings.of_masters(self.keys, witnesses)] or [*_key_findings.of_records(self.keys, self.stages)]
-        if not found and witnesses and not witnesses[0].has_api_server and all(one.host in self.unverified for one in witnesses):
-            found = [_key_findings.of_foreign_records(self.keys, [one.host for one in witnesses])]
-        if not found and not any(one.has_api_server for one in witnesses) and (self.topology.get("remote") or {}).get("has_newer_keys"):
-            found = [_key_findings.of_remote(self.keys, self.topology["remote"]["path"])]
-        yield from found
+        yield from found or ([] if self._has_api_server() else self._of_keys_without_api_server())
         yield from _key_findings.of_tokens(self.topology["pools"], witnesses, recorded=self.tokens)
+
+    def _of_keys_without_api_server(self) -> Iterator[Finding]:
+        """No master has the keys for tokens and Secrets then. But the records, the members of etcd and the remote may tell of them."""
+        members = [one for one in self.heard if one.host in self.topology["etcd"] and one.certificates]
+        groups = ([one.host for one in self._witnesses()], self.topology["etcd"])
+        foreign = [own for hosts in groups if 2 * len(own := [name for name in hosts if name in self.unverified]) > len(hosts)]
+        if found := [*_key_findings.of_masters(self.keys, members)]:
+            yield from found
+        elif foreign:
+            yield _key_findings.of_foreign_records(self.keys, foreign[0])
+        elif (self.topology.get("remote") or {}).get("has_newer_keys"):
+            yield _key_findings.of_remote(self.keys, self.topology["remote"]["path"])
 
     def _of_hosts(self) -> Iterator[Finding]:
         trusted, silent = self._trusted(), {*self.silent, *(one.host for one in self.heard if one.silence)}
@@ -146,23 +159,27 @@ class Hearing:
 
     def _of_absence(self) -> Iterator[Finding]:
         """Without CAs there is nothing to be outdated. The run creates them only if it reaches all hosts, and none has certificates."""
+        names = [one.host for one in self._unconfirmed() or self._masters() if one.host not in self.lost]
         if self._is_new():
             yield from [SLICE] if self.is_slice else []
-        elif self.keys.authorities and not self._witnesses():
-            silent = self._unconfirmed()
-            if names := [one.host for one in silent or self._masters() if one.host not in self.lost]:
-                yield self._no_witness(names, silent=silent)
+        elif names and self.keys.authorities and not self._witnesses():
+            yield self._no_witness(names)
 
-    def _no_witness(self, names: Sequence[str], *, silent: Sequence[Testimony]) -> Finding:
-        causes = "; ".join(f"{one.host}: {one.silence.rstrip('.')}" for one in silent)
+    def _no_witness(self, names: Sequence[str]) -> Finding:
         runs = show_hosts(one.host for one in self.heard if one.components)
-        why = causes or f"{show_hosts(names)} must be empty, although a cluster has run on {runs}"
-        confirmed = ",".join(name for name in self.topology["masters"] if name in {*names, *self.lost} or not self._has_certificates(name))
+        causes = "; ".join(f"{one.host}: {one.silence.rstrip('.')}" for one in self._unconfirmed() or self._unconfirmed("etcd"))
+        is_down = bool(self._unconfirmed()) or not runs
+        why = causes if is_down else f"the masters are empty, although a cluster has run on {runs}"
+        first = "Make these hosts reachable, or update the inventory" if is_down else "Check the inventory"
+        lost = ",".join(name for name in self.topology["masters"] if name in {*names, *self.lost} or not self._has_certificates(name))
+        if any(one.members and one.members.is_current for one in self._trusted()):
+            repair = f"add -e cluster_lost_hosts={lost}. etcd has its quorum, so no restore is needed"
+        else:
+            repair = f"run the playbook restore. For a new cluster, reset the other hosts first, or add -e cluster_lost_hosts={lost}"
         return Finding(
             Kind.NO_WITNESS,
             f"No running master can confirm that the inventory and {self.keys.directory} are up to date ({why})",
-            "Make a master reachable, or update the inventory. If the masters are lost for good, use the newest pki. Then run the playbook "
-            f"restore, or add -e cluster_lost_hosts={confirmed} if etcd has survived or its data may be lost",
+            f"{first}. If the masters are lost for good, get the newest pki, and {repair}",
         )
 
     def _has_certificates(self, host: str) -> bool:

@@ -23,10 +23,11 @@ UPDATE = "Update the inventory. To work on some hosts only, use --limit: a slice
 
 
 def of_peers(topology: Topology, witnesses: Sequence[Testimony], *, leaving: Collection[str], lost: Collection[str]) -> Iterator[Finding]:
-    """Masters and members that the inventory lacks. The first witness with a current list counts."""
-    gone = {*leaving, *topology["leaving"], *topology["etcd_replaced"]}
-    members = _unknown(topology, _best(one.members for one in witnesses), known=[*topology["etcd"], *gone])
-    masters = _unknown(topology, _best(one.masters for one in witnesses), known=[*topology["masters"], *leaving, *topology["leaving"]])
+    """Masters and members that the inventory lacks."""
+    gone = [*leaving, *topology["leaving"]]
+    members = _unknown(topology, _members(topology, witnesses), known=[*topology["etcd"], *topology["etcd_replaced"], *gone])
+    # A master that was down during an expulsion still has the expelled one in its load balancer.
+    masters = _unknown(topology, _masters(topology, witnesses), known=[*topology["masters"], *topology["expelled"], *gone])
     listed, confirmed = set(map(node_name, topology["hosts"])), set(map(node_name, lost))
     found: dict[Kind, dict[str, Peer]] = {}
     # A user may give a worker the label of a master. And a member that is a master too is named once.
@@ -63,7 +64,7 @@ def _lacking(kind: Kind, peers: Sequence[Peer], *, roles: str, spares: Collectio
 
 def of_addresses(topology: Topology, witnesses: Sequence[Testimony], *, silent: Collection[str]) -> Iterator[Finding]:
     """Masters and members that have moved. If the run reaches one, its address in the inventory is a wanted change."""
-    peers = [*_best(one.members for one in witnesses), *_best(one.masters for one in witnesses)]
+    peers = [*_members(topology, witnesses), *_masters(topology, witnesses)]
     running = {node_name(peer.name): peer.address for peer in peers if peer.runs}
     for name in silent:
         address = topology["hosts"].get(name, {}).get("address")
@@ -75,7 +76,7 @@ def of_addresses(topology: Topology, witnesses: Sequence[Testimony], *, silent: 
 def of_nodes(topology: Topology, witnesses: Sequence[Testimony], *, lost: Collection[str]) -> Iterator[Finding]:
     """Nodes that the inventory lacks, if the witnesses were asked for them."""
     known = {node_name(name) for name in (*topology["nodes"], *lost)}
-    if nodes := {name for one in witnesses for name in one.nodes} - known:
+    if nodes := {name for one in witnesses if one.host in topology["masters"] for name in one.nodes} - known:
         yield Finding(
             Kind.RUNNING_HOST,
             f"The inventory lacks the nodes {show_hosts(nodes)}. They would get no new certificates, and would be cut off",
@@ -83,11 +84,24 @@ def of_nodes(topology: Topology, witnesses: Sequence[Testimony], *, lost: Collec
         )
 
 
+def _members(topology: Topology, witnesses: Sequence[Testimony]) -> Sequence[Peer]:
+    """If no member of the inventory answers, those that the API servers use may do."""
+    if any(one.members for one in witnesses):
+        return _best(one.members for one in witnesses)
+    return [peer for one in witnesses if one.host in topology["masters"] for peer in one.endpoints]
+
+
+def _masters(topology: Topology, witnesses: Sequence[Testimony]) -> Sequence[Peer]:
+    return _best(one.masters for one in witnesses if one.host in topology["masters"])
+
+
 def _best(lists: Iterable[Peers | None]) -> Sequence[Peer]:
-    return next((one.others for one in sorted(filter(None, lists), key=lambda one: not one.is_current)), ())
+    """The shortest of the current lists, so that one host cannot stop the runs by inventing others."""
+    return next((one.others for one in sorted(filter(None, lists), key=lambda one: (not one.is_current, len(one.others)))), ())
 
 
 def _unknown(topology: Topology, peers: Sequence[Peer], *, known: Sequence[str]) -> list[Peer]:
     """A host with a known address has a new name, or takes the place of a lost one. The run finds out which when it observes it."""
-    names, addresses = set(map(node_name, known)), {topology["hosts"].get(name, {}).get("address") for name in known}
+    hosts = {**topology["leaving"], **topology["hosts"]}
+    names, addresses = set(map(node_name, known)), {hosts[name]["address"] for name in known if name in hosts}
     return [peer for peer in peers if node_name(peer.name) not in names and (not peer.address or peer.address not in addresses)]

@@ -9,6 +9,7 @@ import base64
 import binascii
 import dataclasses
 import hashlib
+import json
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
@@ -17,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model imp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._observation_shape import (
     BOOLEAN,
+    LARGEST,
     TEXT,
     by_name,
     fields,
@@ -34,16 +36,21 @@ BUNDLES = {
 }
 CERTIFICATES = {authority: path for path, authority in reversed([*_host_files.CERTIFICATES["master"].items()])}
 """One certificate of a master for each CA."""
+MEMBER_CERTIFICATE = next(iter(_host_files.CERTIFICATES["etcd"]))
+STORAGE = ("/etc/systemd/system/kube-apiserver.service", "/etc/kubernetes/etcd-load-balancer/haproxy.cfg")
+"""The files that name the members of etcd which an API server uses."""
 SIGNING_KEYS = (_host_files.SIGNING_KEY, _host_files.CONTROLLER_SIGNING_KEY)
 
 PEM = re.compile(r"-----BEGIN [A-Z ]+-----([^-]*)-----END")
 
-_PEERS = nullable(fields({"is_current": BOOLEAN, "others": items(fields({"name": TEXT, "address": TEXT, "runs": BOOLEAN}))}))
+_OTHERS = items(fields({"name": TEXT, "address": TEXT, "runs": BOOLEAN}))
+_PEERS = nullable(fields({"is_current": BOOLEAN, "others": _OTHERS}))
 SHAPE = fields(
     {
         **dict.fromkeys(("components", "encryption_keys", "nodes"), items(TEXT)),
         **dict.fromkeys(("contents", "digests"), by_name(TEXT)),
         **dict.fromkeys(("members", "masters"), _PEERS),
+        "endpoints": _OTHERS,
     }
 )
 
@@ -80,6 +87,7 @@ class Testimony:
         authorization: the file with the hosts that its API server refuses.
         members: None if no member has answered it.
         masters: None if it has no API server.
+        endpoints: the unexpected members that its API server uses.
         nodes: all Nodes but those of pools, if it was asked for them.
     """
 
@@ -95,6 +103,7 @@ class Testimony:
     authorization: str = ""
     members: Peers | None = None
     masters: Peers | None = None
+    endpoints: Sequence[Peer] = ()
     nodes: Sequence[str] = ()
 
     @property
@@ -106,7 +115,15 @@ def question(topology: Mapping[str, Any], *, all_nodes: bool = False) -> dict[st
     """The option of the module witness."""
     hosts = topology["hosts"]
     return {
-        "contents": [*BUNDLES.values(), *CERTIFICATES.values(), _pool_secrets.RECORD, _authorization.PATH],
+        "contents": [
+            *BUNDLES.values(),
+            *CERTIFICATES.values(),
+            _host_files.MEMBER_CA,
+            MEMBER_CERTIFICATE,
+            _pool_secrets.RECORD,
+            _authorization.PATH,
+        ],
+        "storage": list(STORAGE),
         "digests": list(SIGNING_KEYS),
         "encryption": _host_files.ENCRYPTION_CONFIG,
         "balancer": _host_files.LOAD_BALANCER_CONFIG,
@@ -122,7 +139,12 @@ def parse(host: str, answer: Any) -> Testimony:
     """What the module has returned. A host may have returned anything."""
     if problem := next(SHAPE("its answer", answer), ""):
         return Testimony(host, silence=problem)
-    contents, pools = answer["contents"], _pool_secrets.recorded(answer)
+    if len(json.dumps(answer)) > LARGEST:
+        return Testimony(host, silence="its answer is too long")
+    contents, pools = dict(answer["contents"]), _pool_secrets.recorded(answer)
+    # A host that only runs etcd has that CA in other files.
+    for path, own in ((BUNDLES["etcd"], _host_files.MEMBER_CA), (CERTIFICATES["etcd"], MEMBER_CERTIFICATE)):
+        contents[path] = contents.get(path) or contents.get(own, "")
     signing = {answer["digests"].get(path, "") for path in SIGNING_KEYS}
     return Testimony(
         host,
@@ -138,13 +160,15 @@ def parse(host: str, answer: Any) -> Testimony:
         authorization=contents.get(_authorization.PATH, ""),
         members=_peers(answer["members"]),
         masters=_peers(answer["masters"]),
+        endpoints=[Peer(**one) for one in answer["endpoints"]],
         nodes=answer["nodes"],
     )
 
 
 def of_data(data: Mapping[str, Any]) -> Testimony:
     """The testimony from the data that C(dataclasses.asdict) has made of it."""
-    return Testimony(**{**data, "members": _peers(data["members"]), "masters": _peers(data["masters"])})
+    peers = {name: _peers(data[name]) for name in ("members", "masters")}
+    return Testimony(**{**data, **peers, "endpoints": [Peer(**one) for one in data["endpoints"]]})
 
 
 def identities(bundle: str) -> Iterator[str]:

@@ -2,7 +2,7 @@
 - name: Hold the inventory and the keys against the running cluster
   quorate.kubernetes.witness:
     host: "{{ __cluster_witness }}"
-    # The playbooks status, history and reset set their own.
+    # The playbooks status, history, heal and reset set their own.
     purpose: "{{ __cluster_purpose | default(__cluster_usual_purpose) }}"
     lost: "{{ cluster_lost_hosts | quorate.kubernetes.as_list }}"
     provisional: "{{ __cluster_updates_records | default(false) }}"

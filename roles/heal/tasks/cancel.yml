@@ -5,6 +5,7 @@
     tasks_from: lock
   vars:
     __cluster_lock: true
+    __cluster_purpose: use  # etcd is healed also while no master answers
     __cluster_run: "{{ cluster_topology.run }}"
 
 # Ask again, because another run may have finished a replacement before this one took the lock.

@@ -13,6 +13,7 @@
     tasks_from: lock
   vars:
     __cluster_lock: true
+    __cluster_purpose: use  # etcd is healed also while no master answers
     __cluster_replaced: "{{ heal_spares.pairs }}"
     __cluster_run: "{{ cluster_topology.run }}"
 

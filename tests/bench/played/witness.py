@@ -10,7 +10,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model i
 from tests.bench.played.api import API_SERVER, Server
 from tests.bench.played.etcd import LOCAL, OBJECTS
 
-UNITS = {2380: OBJECTS.unit, 6443: API_SERVER}
+UNITS = {2379: OBJECTS.unit, 2380: OBJECTS.unit, 6443: API_SERVER}
 
 
 def testify(host: Server, question: dict) -> dict:
@@ -35,6 +35,7 @@ def testify(host: Server, question: dict) -> dict:
         balancer = state["contents"].get(question["balancer"], "")
         return {"is_current": has_api, "others": _peers.masters(nodes, balancer=balancer, expected=question["masters"], probe=probe)}
 
+    storage = "".join(state["contents"].get(path, "") for path in question["storage"])
     return {
         "components": sorted(state["components"]),
         "contents": {path: state["contents"].get(path, "") for path in question["contents"]},
@@ -42,5 +43,6 @@ def testify(host: Server, question: dict) -> dict:
         "encryption_keys": state["components"].get(API_SERVER, {}).get("named_keys", []),
         "members": members() if OBJECTS.unit in state["components"] else None,
         "masters": masters() if API_SERVER in state["components"] else None,
+        "endpoints": _peers.endpoints(storage, expected=list(question["members"].values()), probe=probe),
         "nodes": [name for name, own in labels.items() if POOL not in own] if question["nodes"] else [],
     }

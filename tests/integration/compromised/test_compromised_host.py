@@ -20,7 +20,7 @@ from tests import observations
 ROOT = Path(__file__).resolve().parents[3]
 HERE = Path(__file__).resolve().parent
 SECRET = "KEY-OF-THE-AUTHORITY"
-# These send nothing to the hosts. Five of them start the playbooks backup, drill, heal and renew_certificates, which are tested here.
+# These send at most a question to the hosts. Five of them start backup, drill, heal and renew_certificates, which are tested here.
 WITHOUT_HOSTS = ("heal_by_event", "monitoring", "schedule_backup", "schedule_drill", "schedule_renewal", "user_data", "watch_etcd")
 # The module that shows that these playbooks have reached a host. The others observe the hosts.
 WITHOUT_OBSERVATION = {"heal": "etcd_info", "history": "history_info", "kubeconfig": "manifests", "smoke_test": "smoke_test"}
@@ -103,7 +103,8 @@ class ControlNode:
         return {str(path): hashlib.sha256(path.read_bytes()).hexdigest() for path in found if not path.name.startswith(".quorate")}
 
     def run(self, playbook: str, *arguments: str, false_results: Mapping[str, Any]) -> tuple[int, str]:
-        (self.folder / "host/false_results.json").write_text(json.dumps({"snapshot": "no snapshot", **false_results}), encoding="utf-8")
+        usual = {"snapshot": "no snapshot", "witness": {"testimony": observations.testimony(components=["kube-apiserver"])}}
+        (self.folder / "host/false_results.json").write_text(json.dumps({**usual, **false_results}), encoding="utf-8")
         environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
         environment |= {
             "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"),

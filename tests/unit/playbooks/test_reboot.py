@@ -32,12 +32,8 @@ ACTIVE = {
     "started": 1,
 }
 COMPONENT = {"unit": ACTIVE, "directories": {}, "users": {}, "recorded": [], "replaced": "", "reloaded": ""}
-TESTIMONY = {
-    "components": ["etcd", "kube-apiserver"],
-    **{name: {} for name in ("contents", "digests")},
-    **{name: [] for name in ("encryption_keys", "nodes")},
-    **{name: {"is_current": True, "others": []} for name in ("members", "masters")},
-}
+AS_EXPECTED = {"is_current": True, "others": []}
+TESTIMONY = observations.testimony(components=["etcd", "kube-apiserver"], members=AS_EXPECTED, masters=AS_EXPECTED)
 
 # A connection that runs nothing. It writes each module and each reboot to a log, and returns the results of results.json.
 FAKE_CONNECTION = '''

@@ -38,6 +38,7 @@ def answer(folder, **changes):
         "encryption_keys": [key["name"] for key in store.encryption_keys()],
         "members": AS_EXPECTED,
         "masters": AS_EXPECTED,
+        "endpoints": [],
         "nodes": [],
         **changes,
     }

@@ -6,15 +6,16 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets, _rotation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _checkout, _hearing, _testimony
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Kind
+from tests import observations
 
 from .masters import SETTINGS, answer, keys, make
 
 ADDRESSES = {name: f"192.0.2.{number}" for number, name in enumerate(["m1", "m2", "m3", "e1", "e2", "e3", "w1", "w2", "s1"], 1)}
 MASTERS, MEMBERS = ["m1", "m2", "m3"], ["e1", "e2", "e3"]
-EMPTY = {"components": [], "contents": {}, "digests": {}, "encryption_keys": [], "members": None, "masters": None, "nodes": []}
+EMPTY = observations.testimony()
 DEAD = None
 
 
@@ -34,7 +35,7 @@ def world(tmp_path_factory):
     return {**old, "keys": keys(folder), "master": answer(folder)}
 
 
-def hear(answers, own_keys, *, masters=MASTERS, etcd=None, workers=("w1",), spares=(), replaced=None, **options):
+def hear(answers, own_keys, *, masters=MASTERS, etcd=None, workers=("w1",), spares=(), expelled=(), replaced=None, **options):
     """Ask as the action does."""
     names = list(dict.fromkeys([*masters, *(etcd or masters), *workers]))
     topology = {
@@ -43,6 +44,7 @@ def hear(answers, own_keys, *, masters=MASTERS, etcd=None, workers=("w1",), spar
         "etcd": etcd or masters,
         "nodes": [*masters, *workers],
         "etcd_spares": spares,
+        "expelled": expelled,
         "leaving": {},
         "etcd_replaced": replaced or {},
         "pools": {},
@@ -79,8 +81,45 @@ def test_external_etcd_adds_one_member(world):
     master = {**world["master"], "members": None}
     answers = {**dict.fromkeys(MASTERS, master), **dict.fromkeys(MEMBERS, member)}
     assert asked(hear(answers, world["keys"], etcd=MEMBERS)) == ["m1", "e1"]
-    lacking = hear({**answers, "e1": {**member, "members": peers("e3")}}, world["keys"], etcd=["e1", "e2"])
-    assert refused(lacking) == [Kind.RUNNING_HOST]
+    lacking = {**member, "members": peers("e3")}
+    assert refused(hear({**answers, "e1": lacking, "e2": lacking}, world["keys"], etcd=["e1", "e2"])) == [Kind.RUNNING_HOST]
+
+
+@pytest.mark.parametrize(
+    "said",
+    [
+        {"members": peers("s1")},
+        {"masters": peers("s1"), "nodes": ["s1"], "endpoints": peers("s1")["others"]},
+        {"contents": {_pool_secrets.RECORD: '{"token_versions": {"a": 1e999}}'}},
+        {"contents": {_pool_secrets.RECORD: "[" * 200_000}},
+        {"components": ["x" * _testimony.LARGEST]},
+    ],
+    ids=["members", "masters and nodes", "a huge number", "deep nesting", "a long answer"],
+)
+def test_one_host_of_etcd_stops_no_run(world, said):
+    master, member = {**world["master"], "members": None, "masters": peers(is_current=False)}, {**EMPTY, "members": peers()}
+    hearing = hear({**dict.fromkeys(MASTERS, master), "e1": {**member, **said}, "e2": member}, world["keys"], etcd=MEMBERS)
+    assert stopped(hearing) == []
+    assert len(str(hearing.heard)) < _testimony.LARGEST
+
+
+def test_api_server_tells_of_members_if_those_of_the_inventory_do_not_answer(world):
+    master = {**world["master"], "members": None, "endpoints": peers("e2")["others"]}
+    assert refused(hear({"m1": master}, world["keys"], etcd=["e1"])) == [Kind.RUNNING_HOST]
+
+
+def test_etcd_that_has_outlived_its_masters_tells_of_the_keys(world, tmp_path):
+    def member(said):
+        contents = {_testimony.MEMBER_CERTIFICATE: said["contents"][_testimony.CERTIFICATES["etcd"]]}
+        return dict.fromkeys(MEMBERS, {**EMPTY, "components": ["etcd"], "members": peers(), "contents": contents})  # noqa: RUF024
+
+    answers, options = member(world["master"]), {"etcd": MEMBERS, "lost": MASTERS}
+    assert "no restore is needed" in hear(answers, world["keys"], etcd=MEMBERS).verdict("change").refusals[0].remedy
+    assert refused(hear(answers, world["keys"], unverified=["e1"], **options)) == []
+    assert refused(hear(answers, world["old_keys"], unverified=["e1", "e2"], **options)) == [Kind.OLDER_KEYS]
+    make(tmp_path)
+    assert refused(hear(member(answer(tmp_path)), world["keys"], **options)) == [Kind.OTHER_AUTHORITIES]
+    assert refused(hear({"e2": DEAD}, world["keys"], etcd=MEMBERS)) == [Kind.NO_WITNESS]
 
 
 @pytest.mark.parametrize("first", [EMPTY, DEAD, {"components": "anything"}], ids=["empty", "dead", "invalid"])
@@ -130,6 +169,7 @@ def test_inventory_that_lacks_hosts(world, source, runs, options, purposes):
         pytest.param({"members": peers("s1")}, {"spares": ["s1"]}, [Kind.OTHER_KIND], id="a spare is a member"),
         pytest.param({"masters": peers("w1")}, {}, [Kind.OTHER_KIND], id="a worker runs an API server"),
         pytest.param({"masters": peers("w1", runs=False)}, {}, [], id="a worker has only the label"),
+        pytest.param({"masters": peers("e1")}, {"expelled": ["e1"]}, [], id="an expelled master still runs"),
         pytest.param({"members": peers("e1", runs=False)}, {"replaced": {"e1": "m3"}}, [], id="a replacement is unfinished"),
         pytest.param({"members": peers("e1", runs=False, address=ADDRESSES["m3"])}, {}, [], id="a new host has its address"),
         pytest.param({"members": peers("m3", address="192.0.2.99")}, {}, [], id="a master is to move"),
