@@ -25,7 +25,7 @@ CASES = {
     "pki_from_the_middle_of_a_rotation": Case(
         f"{LOCAL}; anna: rotate_ca rotate_until=use; carl: copy anna; anna: rotate_ca; carl: site --limit=w1", 2, long=True
     ),
-    "new_master_from_older_pki": Case(f"{OLDER_PKI}; carl: add m2; carl: site --limit=m2", 0),
+    "new_master_from_older_pki": Case(f"{OLDER_PKI}; carl: add m2; carl: site --limit=m2", 0, long=True),
     "backup_from_older_pki": Case(f"{LOCAL}; anna: rotate_keys; bert: backup", 2, long=True),
     "backup_from_incomplete_pki": Case(
         "masters=3; anna: backup; anna: delete encryption/keys.json; anna: delete etcd/ca.key; anna: backup", 2
@@ -36,6 +36,7 @@ CASES = {
     "restore_with_a_replaced_token": Case(
         "masters=1 remote pool; anna: backup; bert: copy anna; anna: set token_version=2; anna: site; bert: restore restore_snapshot=latest",
         2,
+        long=True,
     ),
     "disaster_after_a_rotation": Case(f"{ROTATED}; m1: empty; carl: clone anna; carl: restore restore_snapshot=latest", 0),
     "killed_restore_of_a_snapshot_from_before_a_rotation": Case(

@@ -228,8 +228,8 @@ class Oracle:
             if taken and len(down) > 1:
                 yield f"the run took the {outage.kind} of {', '.join(taken)} down, so those of {', '.join(down)} were down together"
         for name in run.after.up.keys() & run.before.up.keys() - run.leaving:
-            lost = sorted((_balanced(run.before.up[name]) - _balanced(run.after.up[name])) & staying & run.after.ready)
-            if len(lost) > 1:
+            # For this node they stay down after the run, so the next restart takes one more.
+            if lost := sorted((_balanced(run.before.up[name]) - _balanced(run.after.up[name])) & staying & run.after.ready):
                 yield f"the load balancer of {name} has lost the ready API servers {', '.join(lost)}"
         yield from (f"the probe has failed: {problem}" for problem in run.outcome.failed_requests[:3])
 
