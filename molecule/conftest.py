@@ -18,16 +18,13 @@ from testinfra.host import Host
 
 from lab import paths, platform, versions
 from tests.cluster.api import Api, connect
-from tests.cluster.etcd import operator_context
+from tests.cluster.etcd import EVENTS_CLIENT, OPERATOR, operator_context
 from tests.cluster.hosts import run_command
 from tests.cluster.playbook import inventory_source
 from tests.cluster.ssh import SSH_OPTIONS
 from tests.cluster.workload import Workload
 
-ETCDCTL = (
-    "etcdctl --endpoints=https://127.0.0.1:2379 --command-timeout=30s --dial-timeout=10s "
-    "--cacert=/etc/etcd/pki/ca.crt --cert=/etc/etcd/pki/operator.crt --key=/etc/etcd/pki/operator.key"
-)
+ETCDCTL = f"etcdctl --endpoints=https://127.0.0.1:2379 --command-timeout=30s --dial-timeout=10s --cacert=/etc/etcd/pki/ca.crt {OPERATOR}"
 MEASUREMENTS = pytest.StashKey[list[str]]()
 
 
@@ -177,6 +174,12 @@ def api(inventory: Path) -> Api:
 def etcdctl(hosts: Mapping[str, Host]) -> Callable[..., str]:
     """A function that runs etcdctl as operator on the host of a member, and returns its output."""
     return lambda name, *words: run_command(hosts[name], f"{ETCDCTL} {shlex.join(words)}")
+
+
+@pytest.fixture(scope="session")
+def eventsctl(hosts: Mapping[str, Host]) -> Callable[..., str]:
+    """Like `etcdctl`, for the separate etcd for Events."""
+    return lambda name, *words: run_command(hosts[name], f"{EVENTS_CLIENT} {OPERATOR} {shlex.join(words)}")
 
 
 @pytest.fixture(scope="session")

@@ -10,6 +10,7 @@ scenario:
     - converge
     - idempotence
     - verify
+    - verify ../shared/installed
     - verify ../shared/secrets
     - destroy
 dependency:

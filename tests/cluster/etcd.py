@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import ssl
 import tempfile
 from collections.abc import Callable, Iterable, Mapping
@@ -15,6 +16,10 @@ from .hosts import run_command, run_script
 from .monitor import HealthCheck
 
 Etcdctl = Callable[..., str]
+
+# For commands on the host of a member.
+OPERATOR = "--cert=/etc/etcd/pki/operator.crt --key=/etc/etcd/pki/operator.key"
+EVENTS_CLIENT = "etcdctl --cacert=/etc/etcd/pki/ca.crt --endpoints=https://127.0.0.1:2382"
 
 
 def member_list(etcdctl: Etcdctl, name: str) -> dict[str, Any]:
@@ -51,6 +56,12 @@ def find_leader(etcdctl: Etcdctl, names: Iterable[str]) -> str:
     """The name of the member that is the leader."""
     statuses = {name: endpoint_status(etcdctl, name) for name in names}
     return next(name for name, each in statuses.items() if each["leader"] == each["header"]["member_id"])
+
+
+def encryption_keys_in_use(etcdctl: Etcdctl, name: str, resource: str = "secrets") -> set[str]:
+    """The names of the keys with which objects in etcd are encrypted."""
+    values = etcdctl(name, "get", f"/registry/{resource}/", "--prefix", "--print-value-only")
+    return set(re.findall(r"k8s:enc:secretbox:v1:([^:]+):", values))
 
 
 def operator_context(host: Host) -> ssl.SSLContext:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import os
 import re
 import signal
@@ -16,6 +17,7 @@ from pathlib import Path
 PLAYBOOKS = Path(__file__).resolve().parents[2] / "playbooks"
 # Set by scenarios that run the installed collection, without the ansible.cfg of the checkout.
 INSTALLED = "QUORATE_TEST_INSTALLED"
+WITNESS = "quorate.kubernetes.witness"
 RECAP = re.compile(r"^(\S+) +: ok=(\d+) +changed=(\d+) +unreachable=(\d+) +failed=(\d+)", re.M)
 
 
@@ -76,6 +78,24 @@ def assert_unchanged(run: Run) -> Run:
     """Assert that the run changed nothing on any host, and return it."""
     assert {name: count for name, count in run.changed.items() if count} == {}, run.output
     return run
+
+
+def assert_no_warning(run: Run) -> Run:
+    """Assert that the run printed no warning, and return it."""
+    assert re.findall(r"^.*\[(?:DEPRECATION )?WARNING\].*$", run.output, re.M) == []
+    return run
+
+
+def smoke_test_results(run: Run) -> list[str]:
+    """The result of each check in the report of the playbook smoke_test."""
+    return re.findall(r"^(passed|FAILED|skipped)  ", run.output, re.M)
+
+
+def module_counts(*, without: str = "") -> dict[str, int]:
+    """How many modules the last run executed on each host that it contacted. One module can be left out."""
+    last = json.loads(Path(os.environ["QUORATE_EXECUTIONS_PATH"]).read_text(encoding="utf-8").splitlines()[-1])
+    counts = {name: host["modules"] - host["by_module"].get(without, 0) for name, host in last["hosts"].items()}
+    return {name: count for name, count in counts.items() if count}
 
 
 def process_tree(pid: int) -> Iterator[int]:

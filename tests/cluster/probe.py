@@ -14,8 +14,8 @@ from typing import Any, Self
 
 from .api import Api
 from .background import BackgroundThreads
+from .objects import CONFIG_MAPS
 
-CONFIG_MAPS = "/api/v1/namespaces/default/configmaps"
 # Every namespace has this object. A list would get slower with each object that the probes write, even with a limit.
 READ_OBJECT = f"{CONFIG_MAPS}/kube-root-ca.crt"
 LABEL = "quorate-test-probe"

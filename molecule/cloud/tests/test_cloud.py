@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import json
-import os
 import subprocess
 from pathlib import Path
 
@@ -17,7 +15,7 @@ from tests.cluster.api import connect
 from tests.cluster.etcd import all_voters, cluster_id, member_roles
 from tests.cluster.hosts import run_command
 from tests.cluster.inventory import link_inventory
-from tests.cluster.playbook import assert_ok, assert_unchanged, kill_playbook_at, run_playbook
+from tests.cluster.playbook import WITNESS, assert_ok, assert_unchanged, kill_playbook_at, module_counts, run_playbook
 from tests.cluster.ssh import pipe_file, ssh_command
 from tests.cluster.wait import wait_until
 from tests.cluster.workload import image_name
@@ -112,8 +110,7 @@ def test_running_cluster_is_handed_over(in_cloud, api, cloud):
     assert_initialized(api, cloud, ["m1", "m2", "m3", "w1"])
     assert {name: node["metadata"]["uid"] for name, node in node_objects(api).items()} == before
     assert_unchanged(assert_ok(run_playbook("site", inventory=in_cloud)))
-    last = json.loads(Path(os.environ["QUORATE_EXECUTIONS_PATH"]).read_text().splitlines()[-1])
-    assert {name: last["hosts"][name]["modules"] for name in before} == dict.fromkeys(before, 1)
+    assert module_counts(without=WITNESS) == dict.fromkeys(before, 1)
     assert_ok(run_playbook("smoke_test", inventory=in_cloud))
 
 

@@ -11,12 +11,7 @@ from testinfra.host import Host
 
 from tests.cluster.api import Api
 from tests.cluster.hosts import run_command
-from tests.cluster.playbook import Run, assert_ok, assert_unchanged, run_playbook
-
-
-def states(run: Run) -> list[str]:
-    """The result of each check in the report."""
-    return re.findall(r"^(passed|FAILED|skipped)  ", run.output, re.MULTILINE)
+from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook, smoke_test_results
 
 
 def names(api: Api) -> set[str]:
@@ -28,7 +23,7 @@ def names(api: Api) -> set[str]:
 def test_healthy_cluster_passes(inventory: Path, api: Api) -> None:
     before = names(api)
     run = assert_unchanged(assert_ok(run_playbook("smoke_test", inventory=inventory)))
-    assert states(run) == ["passed"] * 9, run.last_lines
+    assert smoke_test_results(run) == ["passed"] * 9, run.last_lines
     assert "20 paths between nodes" in run.output, run.last_lines
     assert "affinity and taints" in run.output, run.last_lines
     assert names(api) <= before

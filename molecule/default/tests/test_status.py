@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import os
 from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
@@ -11,13 +10,7 @@ from typing import Any
 from testinfra.host import Host
 
 from tests.cluster.hosts import run_command
-from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
-
-
-def most_modules() -> int:
-    """The highest number of modules that the last run executed on one host."""
-    last = Path(os.environ["QUORATE_EXECUTIONS_PATH"]).read_text(encoding="utf-8").splitlines()[-1]
-    return max(int(counts["modules"]) for counts in json.loads(last)["hosts"].values())
+from tests.cluster.playbook import WITNESS, assert_ok, assert_unchanged, module_counts, run_playbook
 
 
 def read_report(inventory: Path) -> dict[str, Any]:
@@ -29,7 +22,7 @@ def test_healthy_cluster(inventory: Path, group_hosts: Callable[[str], list[str]
     assert_ok(run_playbook("backup", "--extra-vars=pki_archive_passphrase=a-passphrase-of-the-test", inventory=inventory))
     run = assert_unchanged(assert_ok(run_playbook("status", inventory=inventory)))
     assert "\nHEALTHY  " in run.output, run.last_lines
-    assert most_modules() == 2
+    assert max(module_counts(without=WITNESS).values()) == 2
     report = read_report(inventory)
     assert report["findings"] == []
     assert {member["name"] for member in report["etcd"]["members"]} == set(group_hosts("etcd"))

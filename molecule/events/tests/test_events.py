@@ -4,25 +4,21 @@ from __future__ import annotations
 
 import json
 import re
-import shlex
-import uuid
 
 import pytest
 
 from tests.cluster.availability import assert_available
-from tests.cluster.etcd import all_voters, cluster_id, endpoint_status, member_ids, member_roles
+from tests.cluster.etcd import EVENTS_CLIENT, OPERATOR, all_voters, cluster_id, endpoint_status, member_ids, member_roles
 from tests.cluster.hosts import run_command, start_times
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.monitor import HealthCheck
+from tests.cluster.objects import new_event
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 from tests.cluster.power import PowerSupply
 from tests.cluster.wait import wait_until
 
 MASTERS = ["m1", "m2", "m3"]
 DATA = "/var/lib/etcd-events"
-EVENTS = "/api/v1/namespaces/default/events"
-OPERATOR = "--cert=/etc/etcd/pki/operator.crt --key=/etc/etcd/pki/operator.key"
-CLIENT = "etcdctl --cacert=/etc/etcd/pki/ca.crt --endpoints=https://127.0.0.1:2382"
 
 
 @pytest.fixture(scope="module")
@@ -40,21 +36,9 @@ def play(inventory, settings):
 
 
 @pytest.fixture
-def eventsctl(hosts):
-    return lambda name, *words: run_command(hosts[name], f"{CLIENT} {OPERATOR} {shlex.join(words)}")
-
-
-@pytest.fixture
 def available(api, addresses, etcd_client):
     members = {name: HealthCheck(f"https://{addresses[name]}:2382/livez", context=etcd_client) for name in MASTERS}
     return assert_available(api, addresses, through="m1", servers=MASTERS, etcd=members)
-
-
-def new_event(api) -> str:
-    name = uuid.uuid4().hex
-    event = {"metadata": {"name": name}, "involvedObject": {"kind": "Pod", "name": "one", "namespace": "default"}}
-    wait_until("a new Event", lambda: api.request(EVENTS, method="POST", body=event).status in (201, 409), within=30)
-    return name
 
 
 def has(client, event) -> bool:
@@ -99,7 +83,7 @@ def test_api_server_that_fails_to_leave_it_is_rolled_back(play, api, hosts, even
 def test_certificate_of_a_node_opens_nothing(hosts):
     node = "--cert=/etc/kubernetes/flanneld/pki/etcd-client.crt --key=/etc/kubernetes/flanneld/pki/etcd-client.key"
     for words in ("get /registry --prefix", "put /a b", "member add other --learner --peer-urls=https://127.0.0.1:1"):
-        done = hosts["m1"].run(f"{CLIENT} {node} {words}")
+        done = hosts["m1"].run(f"{EVENTS_CLIENT} {node} {words}")
         assert done.rc != 0
         assert re.search("permission denied|user name not found", done.stderr), done.stderr
 
@@ -123,7 +107,7 @@ def test_other_version_keeps_the_events(play, settings, api, eventsctl, availabl
 
 
 def test_status_warns_before_its_database_is_full(play, hosts, eventsctl):
-    run_command(hosts["m1"], f"for n in $(seq 12); do head -c 700000 /dev/zero | tr '\\0' a | {CLIENT} {OPERATOR} put /filler; done")
+    run_command(hosts["m1"], f"for n in $(seq 12); do head -c 700000 /dev/zero | tr '\\0' a | {EVENTS_CLIENT} {OPERATOR} put /filler; done")
     unit, restart = "/etc/systemd/system/etcd-events.service", "systemctl daemon-reload && systemctl restart etcd-events"
     assert "of its maximum size" not in play("status", status_wait=60).flat_output
     quota = int(endpoint_status(eventsctl, "m2")["dbSize"] / 0.85)

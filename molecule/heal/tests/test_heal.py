@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import os
 import ssl
 import subprocess
 import sys
@@ -19,18 +18,12 @@ from tests.cluster.hooks import hook_calls, write_hooks
 from tests.cluster.hosts import run_command, run_parallel
 from tests.cluster.inventory import inventory_with_groups, link_inventory
 from tests.cluster.lab_command import run_lab_command
-from tests.cluster.playbook import assert_ok, assert_unchanged, kill_playbook_at, run_playbook
+from tests.cluster.playbook import WITNESS, assert_ok, assert_unchanged, kill_playbook_at, module_counts, run_playbook
 from tests.cluster.secrets import TEST_SECRET
 from tests.cluster.wait import wait_until
 
 WATCHER_MODE = "--extra-vars=heal_mode=patient"
 SNAPSHOTS = "/var/lib/quorate/snapshots"
-
-
-def module_counts() -> dict[str, int]:
-    """The number of modules that the last run executed on each host."""
-    last = Path(os.environ["QUORATE_EXECUTIONS_PATH"]).read_text(encoding="utf-8").splitlines()[-1]
-    return {name: int(counts["modules"]) for name, counts in json.loads(last)["hosts"].items() if counts["modules"]}
 
 
 # --- snapshots and keys ------------------------------------------------------------------------------------------------
@@ -75,7 +68,9 @@ def test_check_of_a_healthy_cluster_runs_one_module_per_member(inventory: Path) 
     run = assert_ok(run_playbook("heal", inventory=inventory))
     assert "All voters (e1, e2, e3) answer" in run.flat_output
     assert_unchanged(run)
-    assert module_counts() == {"e1": 1, "e2": 1, "e3": 1}
+    assert module_counts(without=WITNESS) == {"e1": 1, "e2": 1, "e3": 1}
+    # One master and one member are asked whether the checkout is up to date.
+    assert module_counts() == {"m1": 1, "e1": 2, "e2": 1, "e3": 1}
 
 
 def test_short_outage_causes_no_replacement(inventory: Path, hosts: Mapping[str, Host], etcdctl: Callable[..., str]) -> None:
@@ -130,9 +125,9 @@ def test_spare_replaces_a_failed_member_despite_a_killed_run(
     assert "etcd is healed: e4 has taken the place of e2" in output
     assert "in the group etcd: remove e2, add e4" in output
     assert hook_calls(output) == [f"{time}_host restart_api_servers {name}" for name in ("m1", "m2") for time in ("before", "after")]
-    assert max(module_counts().values()) <= 12
+    assert max(module_counts(without=WITNESS).values()) <= 12
     # The modules read the facts, wait for the other API server, change this one, and read the facts again.
-    assert {name: module_counts()[name] for name in ("m1", "m2")} == {"m1": 4, "m2": 4}
+    assert {name: module_counts(without=WITNESS)[name] for name in ("m1", "m2")} == {"m1": 4, "m2": 4}
     assert member_roles(etcdctl, "e4") == all_voters(["e1", "e3", "e4"])
     assert cluster_id(etcdctl, "e4") == old_cluster_id
     assert run_parallel(lambda name: configured_endpoints(hosts, name), ["m1", "m2"]) == dict.fromkeys(
@@ -195,10 +190,9 @@ def test_missing_record_costs_no_member(inventory: Path, tmp_path: Path, etcdctl
     reset = run_playbook("reset", "--limit=e4", "--extra-vars=reset_confirmed=true", inventory=outdated)
     assert "e4 is a healthy member of etcd, but not in the inventory" in reset.flat_output, reset.last_lines
     site = run_playbook("site", inventory=outdated)
-    assert "e2 was not added, because e4 is a member of etcd" in site.flat_output, site.last_lines
+    assert "is a member of etcd, but an unused spare in the inventory" in site.flat_output, site.last_lines
     assert member_roles(etcdctl, "e1") == all_voters(["e1", "e3", "e4"])
-    # The run has installed programs and certificates there.
-    assert_ok(run_playbook("reset", "--limit=e2", "--extra-vars=reset_confirmed=true", inventory=inventory))
+    assert not hosts["e2"].file("/etc/etcd").exists
 
 
 def test_replacement_without_a_spare_is_refused(inventory: Path, etcdctl: Callable[..., str], hosts: Mapping[str, Host]) -> None:

@@ -5,7 +5,6 @@ Each test continues from the state that the previous one left.
 
 from __future__ import annotations
 
-import re
 import socket
 import ssl
 import subprocess
@@ -19,7 +18,7 @@ from tests.cluster.api import KubeconfigApi, connect
 from tests.cluster.availability import assert_available
 from tests.cluster.etcd import endpoint_status, operator_context
 from tests.cluster.hosts import run_command, run_parallel, run_script, start_times
-from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
+from tests.cluster.playbook import assert_no_warning, assert_ok, assert_unchanged, run_playbook
 from tests.cluster.power import PowerSupply
 from tests.cluster.wait import wait_until_empty
 
@@ -41,13 +40,7 @@ def settings(inventory):
 @pytest.fixture(scope="module")
 def run(inventory):
     """A function that runs a playbook, which has to succeed without a warning."""
-
-    def run_without_warning(name, *arguments):
-        done = assert_ok(run_playbook(name, *arguments, inventory=inventory))
-        assert re.findall(r"^.*\[(?:DEPRECATION )?WARNING\].*$", done.output, re.M) == []
-        return done
-
-    return run_without_warning
+    return lambda name, *arguments: assert_no_warning(assert_ok(run_playbook(name, *arguments, inventory=inventory)))
 
 
 @pytest.fixture

@@ -11,19 +11,17 @@ import time
 from pathlib import Path
 
 import pytest
-import testinfra
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
 from lab import paths, platform
 from lab.cloud import Cloud
 from lab.podman import Lab
-from tests.cluster.api import KubeconfigApi
 from tests.cluster.hosts import run_command
 from tests.cluster.inventory import link_inventory
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
+from tests.cluster.pools import Pools
 from tests.cluster.secrets import secrets_in_text
-from tests.cluster.ssh import SSH_OPTIONS
 from tests.cluster.stolen_token import MERGE, Machine, StolenTokenTests, Target
 from tests.cluster.wait import wait_until, wait_until_empty
 from tests.cluster.workload import NAMESPACE, Workload
@@ -32,12 +30,12 @@ NETWORK = "192.168.77"
 KUBELET = "/etc/kubernetes/kubelet/config.yaml"
 
 
-class Site:
+class Site(Pools):
     """The inventory with pools, and their machines."""
 
     def __init__(self, folder, *, cloud, lab):
-        self.folder, self.cloud, self.lab = folder, cloud, lab
-        self.api = KubeconfigApi(folder / "admin.kubeconfig")
+        super().__init__(folder, cloud=cloud)
+        self.lab = lab
         self.web = {"network": f"{NETWORK}.0/24", "maximum": 4, "labels": {"tier": "front"}, "architectures": [platform.architecture()]}
         full = {**self.web, "maximum": 0}
         self.variables = {"artifacts_mirror": cloud.mirror, "cluster_pools": {"web": self.web, "full": full}}
@@ -45,44 +43,6 @@ class Site:
     def run(self, playbook, *arguments):
         (self.folder / "group_vars/all/pools.yml").write_text(yaml.safe_dump(json.loads(json.dumps(self.variables))))
         return run_playbook(playbook, *arguments, inventory=self.folder)
-
-    def user_data(self, pool="web", kind="cloud-init"):
-        return (self.folder / f"user_data/{pool}.{kind}.txt").read_text()
-
-    def join_file(self, pool="web"):
-        return json.loads(yaml.safe_load(self.user_data(pool))["write_files"][0]["content"])
-
-    def boot(self, name, **options):
-        self.cloud.ensure(name, user_data=self.user_data(**options))
-
-    def addresses(self):
-        return {one["name"]: one["address"] for one in self.cloud.machines()}
-
-    def host(self, name):
-        return testinfra.get_host(
-            f"ssh://root@{self.addresses()[name]}", ssh_identity_file=str(paths.cache().key), ssh_extra_args=SSH_OPTIONS, controlpersist=0
-        )
-
-    def journal(self, name):
-        return run_command(self.host(name), "journalctl --unit=pool-agent --output=cat")
-
-    def nodes(self):
-        return {node["metadata"]["name"]: node for node in self.api.get("/api/v1/nodes", query={"labelSelector": _model.POOL})["items"]}
-
-    def wait_for(self, name):
-        """Wait until a node is ready, and its agent has reported its revision."""
-
-        def is_ready():
-            node = self.nodes()[name]
-            return (
-                _model.annotation(node, _model.REVISION)
-                and {"type": "Ready", "status": "True"}.items() <= node["status"]["conditions"][-1].items()
-            )
-
-        try:
-            wait_until(f"the node {name}", is_ready, within=180)
-        except AssertionError:
-            pytest.fail(f"{name} has not joined:\n{self.journal(name)}")
 
 
 @pytest.fixture(scope="module")
@@ -266,7 +226,7 @@ def test_compromised_node_is_expelled_and_its_token_replaced(site):
     thief.token = join["token"]
     assert "expelled" in thief.ask()
     site.web["token_version"] = 1
-    assert "A replaced token would be valid again" in site.run("site").flat_output
+    assert "A token that was replaced or deleted would be valid again" in site.run("site").flat_output
     site.web["token_version"] = 2
     logs = Path(os.environ["QUORATE_RECORDS_PATH"], "output.log").read_text(errors="replace") + site.journal("web-1")
     assert secrets_in_text(logs, {token[:6]: token.partition(".")[2] for token in (stolen, join["token"])}) == set()

@@ -17,18 +17,11 @@ from tests.cluster.etcd import all_voters, cluster_id, member_roles
 from tests.cluster.hosts import run_command, run_parallel, service_properties, start_times
 from tests.cluster.inventory import inventory_with_groups
 from tests.cluster.lab_command import run_lab_command
+from tests.cluster.objects import CONFIG_MAPS, assert_watch_expired, create_config_map
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 from tests.cluster.wait import wait_until_empty
 
-CONFIG_MAPS = "/api/v1/namespaces/default/configmaps"
 HOSTS = ["m1", "e2", "e3"]
-
-
-def create_config_map(api: Api, name: str) -> str:
-    """Create a ConfigMap, and return its resource version."""
-    response = api.request(CONFIG_MAPS, method="POST", body={"metadata": {"name": name}})
-    assert response.status == 201, response.text
-    return str(response.data["metadata"]["resourceVersion"])
 
 
 def start_times_on(hosts: Mapping[str, Host], name: str) -> list[str]:
@@ -155,6 +148,7 @@ def test_restore_recovers_a_cluster_with_two_empty_hosts(
         "flanneld",
         "kube-apiserver",
         "kube-controller-manager",
+        "kube-proxy",
         "kube-scheduler",
         "kubelet",
     ]
@@ -162,8 +156,7 @@ def test_restore_recovers_a_cluster_with_two_empty_hosts(
     assert cluster_id(etcdctl, "e2") != old_cluster_id
     assert api.request(f"{CONFIG_MAPS}/before").status == 200
     assert api.request(f"{CONFIG_MAPS}/after").status == 404
-    watch = api.request(CONFIG_MAPS, query={"watch": "1", "resourceVersion": revision_after_snapshot, "timeoutSeconds": "5"})
-    assert json.loads(watch.text.splitlines()[0])["object"]["code"] == 410, "a watch from before the restore must fail"
+    assert_watch_expired(api, revision_after_snapshot)
 
 
 def test_old_data_is_backed_up_and_the_snapshot_is_deleted(hosts: Mapping[str, Host]) -> None:

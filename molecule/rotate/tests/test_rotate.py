@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import base64
 import json
-import re
 import ssl
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager
@@ -17,7 +16,7 @@ from testinfra.host import Host
 from tests.cluster import openssl
 from tests.cluster.api import Api, connect
 from tests.cluster.availability import assert_available
-from tests.cluster.etcd import liveness_checks, operator_context
+from tests.cluster.etcd import encryption_keys_in_use, liveness_checks, operator_context
 from tests.cluster.hosts import run_command, run_parallel, run_script
 from tests.cluster.playbook import assert_ok, assert_unchanged, kill_playbook_at, run_playbook
 from tests.cluster.workload import Workload
@@ -126,12 +125,6 @@ def test_nothing_uses_the_old_cas(hosts: Mapping[str, Host], old_cas: Mapping[st
 
 
 # --- keys --------------------------------------------------------------------------------------------------------------
-
-
-def encryption_keys_in_use(etcdctl: Callable[..., str], name: str, resource: str = "secrets") -> set[str]:
-    """The names of the keys with which objects in etcd are encrypted."""
-    values = etcdctl(name, "get", f"/registry/{resource}/", "--prefix", "--print-value-only")
-    return set(re.findall(r"k8s:enc:secretbox:v1:([^:]+):", values))
 
 
 def status_with_token(old_client: Api, token: str, address: str) -> int:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import contextlib
 import json
-import os
 import re
 import ssl
 import time
@@ -25,7 +24,7 @@ from tests.cluster.etcd import endpoint_status, find_leader, liveness_checks
 from tests.cluster.hooks import hook_calls, write_hooks
 from tests.cluster.hosts import changed_items, count_starts, managed_state, run_parallel, service_properties, start_times
 from tests.cluster.monitor import AvailabilityMonitor
-from tests.cluster.playbook import Run, assert_ok, assert_unchanged, run_playbook
+from tests.cluster.playbook import Run, assert_ok, assert_unchanged, module_counts, run_playbook
 from tests.cluster.probe import ProbeProcess, is_leader_change
 from tests.cluster.secrets import control_node_secrets, secrets_in_text
 from tests.cluster.workload import Workload
@@ -62,14 +61,6 @@ def monitors(
         "API servers": AvailabilityMonitor(readiness_checks(api, addresses, group_hosts("masters"))),
         "members of etcd": AvailabilityMonitor(liveness_checks(addresses, group_hosts("etcd"), client=etcd_client)),
     }
-
-
-def module_counts(playbook: str) -> dict[str, int]:
-    """The number of modules that the last run of a playbook executed on each host."""
-    lines = Path(os.environ["QUORATE_EXECUTIONS_PATH"]).read_text(encoding="utf-8").splitlines()
-    runs: list[dict[str, Any]] = [json.loads(line) for line in lines]
-    last = [run for run in runs if run["playbook"] == f"{playbook}.yml" and not run["check_mode"]][-1]
-    return {name: counts["modules"] for name, counts in last["hosts"].items()}
 
 
 Versions = Callable[[], Mapping[str, set[str]]]
@@ -312,7 +303,7 @@ def test_summary_reports_unavailable_api_servers(measured: Measurements) -> None
 
 @pytest.mark.usefixtures("measured")
 def test_upgrade_runs_few_modules() -> None:
-    assert {name: number for name, number in module_counts("upgrade").items() if number > MAX_MODULES} == {}
+    assert {name: number for name, number in module_counts().items() if number > MAX_MODULES} == {}
 
 
 def test_second_upgrade_changes_nothing(inventory: Path, hosts: Mapping[str, Host]) -> None:

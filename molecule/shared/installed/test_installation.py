@@ -1,4 +1,4 @@
-"""This scenario runs what users run: the installed package, with the defaults of Ansible."""
+"""The scenario runs what users run: the installed package, with the defaults of Ansible."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ SETTINGS_OF_THE_SHELL = {"EDITOR", "PAGER", "ANSIBLE_NOCOLOR"}
 def test_ansible_has_its_defaults():
     command = ["ansible-config", "dump", "--only-changed", "--format=json"]
     changed = json.loads(subprocess.run(command, capture_output=True, text=True, check=True).stdout)
-    # The shared configuration turns INJECT_INVOCATION on, and this scenario turns it off again.
+    # The shared configuration turns INJECT_INVOCATION on, and the scenario turns it off again.
     names = {
         setting["name"] for setting in changed if "name" in setting and (setting["name"], setting["value"]) != ("INJECT_INVOCATION", False)
     }
