@@ -74,10 +74,10 @@ class Cloud:
         return found[0]
 
     @contextlib.contextmanager
-    def served(self) -> Iterator[Cloud]:
-        """Answer requests at the address of this machine in the network of the hosts."""
+    def served(self, *, port: int = 0) -> Iterator[Cloud]:
+        """Answer requests at the address of this machine in the network of the hosts. By default on any free port."""
         gateway = self._containers()[0].host.gateway
-        with http.server.ThreadingHTTPServer((gateway, 0), functools.partial(_Handler, cloud=self)) as server:
+        with http.server.ThreadingHTTPServer((gateway, port), functools.partial(_Handler, cloud=self)) as server:
             self.url = f"http://{gateway}:{server.server_port}"
             threading.Thread(target=server.serve_forever, daemon=True).start()
             try:

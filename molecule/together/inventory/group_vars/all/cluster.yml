@@ -1,0 +1,17 @@
+---
+cluster_api_virtual_address: 192.168.77.10
+cluster_events_store: separate
+
+# A folder stands for the mounted storage. Store a real passphrase in a vault.
+cluster_remote: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}/remote"
+pki_passphrase: only a test of passphrases
+
+# The tests serve the programs of the lab here, for the machines of the pool.
+artifacts_mirror: http://192.168.77.1:18077/artifacts/
+cluster_pools:
+  web:
+    network: 192.168.77.0/24
+    maximum: 2
+    architectures: ["{{ lookup('ansible.builtin.pipe', 'dpkg --print-architecture') }}"]
+    # The cluster is built with version 1.
+    token_version: 2

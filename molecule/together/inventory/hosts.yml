@@ -1,0 +1,13 @@
+---
+# Three masters with stacked etcd, a worker that outlives them, and a spare. The tests add a machine to the pool.
+masters:
+  hosts:
+    m1: {ansible_host: 192.168.77.11}
+    m2: {ansible_host: 192.168.77.12}
+    m3: {ansible_host: 192.168.77.13}
+workers:
+  hosts:
+    w1: {ansible_host: 192.168.77.21}
+etcd_spares:
+  hosts:
+    e4: {ansible_host: 192.168.77.34}
