@@ -41,6 +41,7 @@ breaking_changes:
   - >-
     backup - it fails if it has a passphrase but cannot save the keys of the snapshot. Run it once from the folder with the current ``pki``, and install its
     timer again: the former one may save no keys.
+  - rotate_ca, rotate_keys - they end with a backup if the archive has a passphrase, and fail if that backup fails.
   - pools - a pool that was deleted needs a higher ``token_version`` to come back. The next ``site`` restarts the approver and updates the nodes of pools.
   - roles - only ``cluster`` runs alone. The others fail and name the playbook to run.
   - all playbooks - a file or directory that is renamed as a backup is called ``PATH.backup-TIME`` instead of ``PATH.aside-TIME``.
