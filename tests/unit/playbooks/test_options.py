@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -12,6 +13,7 @@ import pytest
 import yaml
 
 ROOT = Path(__file__).resolve().parents[3]
+SSH = shutil.which("ssh")  # before the tests replace it
 PLAYBOOKS = sorted(f"quorate.kubernetes.{path.stem}" for path in ROOT.glob("playbooks/*.yml"))
 SITE = {"import_playbook": "quorate.kubernetes.site"}
 OWN_PLAY = {"hosts": "localhost", "gather_facts": False, "tasks": [{"debug": {"msg": "my own task"}, "tags": ["mine"]}]}
@@ -119,7 +121,7 @@ def test_limit_without_a_host_that_the_playbook_works_on_is_refused(playbook, li
 def test_ssh_has_keepalives(given, interval, run, tmp_path):
     """With -G, ssh prints the settings that it would use, and does not connect."""
     ssh = tmp_path / "ssh"
-    ssh.write_text(f'#!/bin/sh\nssh -G "$@" > {tmp_path}/settings\nexit 255\n', encoding="utf-8")
+    ssh.write_text(f'#!/bin/sh\n{SSH} -G "$@" > {tmp_path}/settings\nexit 255\n', encoding="utf-8")
     ssh.chmod(0o755)
     variables = {"ansible_ssh_executable": str(ssh), "ansible_ssh_common_args": given}
     run("quorate.kubernetes.backup", "--limit", "m1", "-e", json.dumps(variables))
