@@ -298,7 +298,7 @@ def test_run_that_was_interrupted_after_the_last_reboot_is_only_finished(reboot:
     observed = {name: {"reboot": {**NO_REASON, "rebooted": name == "w3"}} for name in HOSTS}
     run = reboot("-e", "reboot_all=true", write_hooks(tmp_path), observed=observed)
     assert run.code == 0, run.output
-    assert [line for line in run.log if not line.endswith(": host_facts")] == ["w3: components_info", "w3: file"]
+    assert [line for line in run.log if not line.endswith(": host_facts")] == ["m1: witness", "w3: components_info", "w3: file"]
     assert hook_calls(run.output) == ["before_run m1", "after_host reboot_hosts w3", "after_run m1"]
 
 
@@ -322,7 +322,7 @@ def test_no_host_has_to_reboot(reboot: Callable[..., Run]) -> None:
     run = reboot(observed={name: {"reboot": NO_REASON} for name in HOSTS})
     assert run.code == 0, run.output
     assert "No host has to reboot." in run.output
-    assert {line.partition(": ")[2] for line in run.log} == {"host_facts"}
+    assert {line.partition(": ")[2] for line in run.log} == {"host_facts", "witness"}
 
 
 def test_packages_are_upgraded_behind_the_checks_and_before_the_drain(reboot: Callable[..., Run]) -> None:
