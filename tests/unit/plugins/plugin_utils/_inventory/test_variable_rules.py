@@ -129,6 +129,11 @@ CASES: dict[str, tuple[list[Any], list[Any]]] = {
     "rotate_token_seconds": ([0, 3700], [-1]),
     "smoke_test_sample": ([2, 10], [1, 0]),
     "status_backup_days": ([1, 7], [0, -1]),
+    "status_drill_days": ([0, 30], [-1]),
+    "drill_schedule": (["weekly", "Tue 10:00"], ["", "daily\nExecStart=x"]),
+    "drill_snapshot": (["latest", "snapshots/20260101T000000Z.db"], ["a\nb"]),
+    "drill_timeout": ([60, WEEK], [-1, WEEK + 1]),
+    "drill_unit": (["quorate-drill"], ["", "../drill", "a b"]),
     "status_wait": ([0, 300, WEEK], [-1]),
     "reset_grace_period": ([0, 10, WEEK], [-1, WEEK + 1]),
 }
