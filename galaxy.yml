@@ -54,4 +54,5 @@ build_ignore:
   - inventories/*/node_addresses.txt
   - inventories/*/pool_tokens.txt
   - "*/.quorate-*"
+  - "*/.pki-replaced"
   - "*.backup-*"

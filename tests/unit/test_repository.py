@@ -436,6 +436,7 @@ def test_build_includes_all_files_that_a_run_needs() -> None:
         "user_data/web.cloud-init.txt",
         "admin.kubeconfig.backup-20260101T000000Z.bak",
         ".quorate-run",
+        ".pki-replaced/20260101T000000Z-0a1b.pki.vault",
     ],
 )
 def test_build_excludes_secrets(name: str) -> None:
