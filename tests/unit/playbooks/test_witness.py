@@ -16,7 +16,7 @@ from tests.bench.played.cluster import ROOT, Cluster
 STARTERS = {"heal_by_event", "watch_etcd", *(path.stem for path in ROOT.glob("playbooks/schedule_*.yml"))}
 PLAYBOOKS = sorted({path.stem for path in ROOT.glob("playbooks/*.yml")} - STARTERS)
 REPORTS = ("history", "status")
-OPTIONS = {"remove": ["--extra-vars=remove_hosts=w0001"]}
+OPTIONS = {"remove": ["--extra-vars=remove_hosts=w0002"]}
 LACKS = "The inventory lacks masters and members of etcd that are running: m2 (198.18.0.11), m3 (198.18.0.12)"
 
 
@@ -127,4 +127,6 @@ def test_site_builds_no_empty_cluster_for_workers_that_have_lost_their_masters(c
 @pytest.mark.long
 def test_slice_of_awx_builds_no_cluster(tmp_path):
     job = {"awx_job_id": 7, "awx_job_template_name": "Build", "awx_workflow_job_name": "Build"}
-    assert "looks like a slice" in refusal(Cluster(tmp_path, masters=1), "site", f"--extra-vars={json.dumps(job)}")
+    cluster = Cluster(tmp_path, masters=1)
+    cluster.add_workers(1)
+    assert "looks like a slice" in refusal(cluster, "site", f"--extra-vars={json.dumps(job)}")
