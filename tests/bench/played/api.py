@@ -181,6 +181,11 @@ class Server(Member):
         self._server(given)
         return {"nodes": _node_plan.summaries(self.nodes().values())}
 
+    def pool_nodes(self, given):
+        """Played pools have no machines."""
+        self._server(given)
+        return {"nodes": [], "waiting": []}
+
     def expelled_nodes(self, given):
         deleted = self.node({**given, "state": "absent", "nodes": [{"name": name} for name in given["names"]]})
         return {"changed": deleted["changed"], "plan": [], "waiting": [], "service_accounts": [], "secrets": []}
