@@ -259,6 +259,26 @@
       # Any master can do it.
       run_once: true
 
+- name: Free the names and addresses of the hosts that have left for pools
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.masters') if lookup('quorate.kubernetes.plan', 'survey.pool_master') else [] }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    # This run has published the pools since its observation.
+    - name: Observe the master again
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: observe
+
+    - name: Publish the pools
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.pools
+        tasks_from: publish
+      vars:
+        __pools_hosts_have_left: true
+      when: inventory_hostname in lookup('quorate.kubernetes.plan', 'survey.pool_master')
+
 - name: Finish the cluster
   import_playbook: stages/finish.yml
 

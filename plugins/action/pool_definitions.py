@@ -31,6 +31,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "flannel_prefix": {"type": "str", "default": "flannel.alpha.coreos.com/"},
     "forget_after": {"type": "int", "default": 3600},
     "former": {"type": "list", "elements": "str", "default": []},
+    "hosts_have_left": {"type": "bool", "default": False},
     "pki_directory": {"type": "path", "required": True},
     "pki_passphrase": {"type": "str", "default": "", "no_log": True},
     "server": {"type": "str", "default": "https://127.0.0.1:6443"},
@@ -65,6 +66,7 @@ class ActionModule(ActionBase):
     def _objects(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> tuple[list[dict[str, Any]], dict[str, str]]:
         topology, agent = plain(task_vars["cluster_topology"]), _program.archive("agent")
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["pki_passphrase"])
+        topology = {**topology, "leaving": {}} if arguments["hosts_have_left"] else topology
         objects = [_objects.of_approver(topology, forget_after=arguments["forget_after"], flannel_prefix=arguments["flannel_prefix"])]
         revisions = {}
         for pool, settings in _pool_settings.of_pools(self._templar, task_vars).items():

@@ -40,6 +40,10 @@ options:
     type: list
     elements: str
     default: []
+  hosts_have_left:
+    description: Whether the hosts that the run removes are gone. Until then no machine of a pool gets their names and addresses.
+    type: bool
+    default: false
   pki_directory:
     description: Directory of the authorities on the control node.
     type: path
