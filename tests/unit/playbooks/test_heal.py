@@ -53,7 +53,9 @@ class Heal:
         _link(ROOT / "plugins", self._collection / "plugins", skip="action")
         _link(ROOT / "plugins/action", actions, skip="host_module.py")
         # The lock of the cluster is taken with this program instead of ssh. It answers nothing else, so no host is a witness.
-        (ssh := folder / "ssh").write_text("#!/bin/sh\n[ ! -t 0 ] && grep ^verb= >/dev/null && echo claim granted || exit 255\n", encoding="utf-8")
+        (ssh := folder / "ssh").write_text(
+            "#!/bin/sh\n[ ! -t 0 ] && grep ^verb= >/dev/null && echo claim granted || exit 255\n", encoding="utf-8"
+        )
         ssh.chmod(0o700)
         (actions / "host_module.py").write_text(FAKE_ACTION, encoding="utf-8")
         groups = {"masters": ["m1"], "workers": ["m1"], "etcd": ["e1", "e2", "e3"], "etcd_spares": ["s1"]}
