@@ -225,7 +225,7 @@ class ThrowawayEtcd:
         arguments = _drill_plan.server_arguments(**{name: self._params[name] for name in ("ca", "certificate", "key")})
         with open(_drill_plan.LOG, "wb") as log:
             # The module has no threads, which would make preexec_fn unsafe.
-            server = subprocess.Popen(
+            server = subprocess.Popen(  # pylint: disable=ansible-bad-function
                 [self.program(), *arguments],
                 stdin=subprocess.DEVNULL,
                 stdout=log,

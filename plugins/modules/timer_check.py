@@ -89,7 +89,8 @@ def problem(params: dict[str, Any]) -> str:
     login = {"HOME": user.pw_dir, "LOGNAME": user.pw_name, "SHELL": user.pw_shell, "USER": user.pw_name}
     other: dict[str, Any] = {"user": user.pw_uid, "group": user.pw_gid, "extra_groups": os.getgrouplist(user.pw_name, user.pw_gid)}
     try:
-        done = subprocess.run(
+        # run_command cannot change the user, or start with an empty environment.
+        done = subprocess.run(  # pylint: disable=ansible-bad-function
             params["command"],
             cwd=params["directory"],
             env={**login, **params["variables"]},

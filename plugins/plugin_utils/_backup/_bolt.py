@@ -181,7 +181,7 @@ class _Writer:
         used = _PAGE.size
         for key, value in items:
             size = _ELEMENT_BYTES + len(key) + len(value)
-            room = -used % self.PAGE_SIZE
+            room = (self.PAGE_SIZE - used) % self.PAGE_SIZE
             if group and size > room and room * 8 <= used:
                 yield group
                 group, used = [], _PAGE.size

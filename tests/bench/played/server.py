@@ -36,7 +36,7 @@ def serve(folder: Path, calls: list[tuple[str, str, dict]], watch: Watch) -> Ite
 
     class Handler(socketserver.StreamRequestHandler):
         def handle(self):
-            name, _, program = self.rfile.read().decode().partition("\n")
+            name, _newline, program = self.rfile.read().decode().partition("\n")
             host = Host(folder, name)
             if host.state.get("dead"):
                 return

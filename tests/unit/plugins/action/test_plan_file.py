@@ -19,7 +19,7 @@ CHANGE = _plan_file.Change("m1", "component", "kubelet", "restart")
 def call(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
 
-    def run(state, *, check=True, changes=(), alive=HOSTS, limit=HOSTS, left_out=(), **settings):
+    def run(state, *, check=True, changes=(), alive=tuple(HOSTS), limit=tuple(HOSTS), left_out=(), **settings):
         monkeypatch.setattr(_preview, "changes", lambda: list(changes))
         cluster = _model.Cluster(hosts=HOSTS, only_workers=["w1"], may_leave_out=1)
         plan = _model.Plan(cluster=cluster, preview=_model.Preview(survey=_model.Survey(hosts=HOSTS)), decided=["preview_changes"])

@@ -12,7 +12,7 @@ KINDS = ["etcd", "master", "node", "containerd"]
 RUNNING = observations.built_as("m1", ADDRESS, components=("kubelet", "etcd", "containerd", "kube-apiserver", "flanneld"))
 
 
-def findings(system, *, observed=None, configured=False, kinds=KINDS, plugin="flannel", **expects):
+def findings(system, *, observed=None, configured=False, kinds=tuple(KINDS), plugin="flannel", **expects):
     host = {
         "kinds": kinds,
         "address": ADDRESS,

@@ -15,15 +15,18 @@ ANNA = {"user": "anna", "machine": "laptop", "playbook": "site", "since": "2026-
 
 @pytest.fixture
 def ask(tmp_path):
-    def run(name, *workers, holder=ANNA, **options):
-        return _claim.answer(claims.run(_claim.script(_claim.Claim(name, holder, workers), **options), root=tmp_path).decode(), "")
+    def run(name, *workers, holder=None, **options):
+        return _claim.answer(
+            claims.run(_claim.script(_claim.Claim(name, ANNA if holder is None else holder, workers), **options), root=tmp_path).decode(),
+            "",
+        )
 
     return run
 
 
 def age(root, name, seconds):
     path = claims.directory(root) / name
-    renewed, _, rest = path.read_text().partition("\n")
+    renewed, _newline, rest = path.read_text().partition("\n")
     path.write_text(f"{int(renewed) - seconds}\n{rest}")
 
 

@@ -61,7 +61,7 @@ def test_line_that_is_removed_after_two_runs_were_merged_stays_removed():
     both = merged(PINS, one, other)
     assert (sorted(entries(both)), merged(PINS, other, one)) == (["1 a", "2 b", "3 c"], both)
     later = advanced(both.replace("2  b\n", "").replace("3  c\n", ""))
-    for _ in range(8):
+    for _step in range(8):
         for stale in (one, other, both):
             assert updated(PINS, ours=stale, theirs=later) == merged(PINS, stale, later) == later
         later = advanced(later + f"9  {of(later).number}\n")

@@ -35,7 +35,7 @@ def world(tmp_path_factory):
     return {**old, "keys": keys(folder), "master": answer(folder)}
 
 
-def hear(answers, own_keys, *, masters=MASTERS, etcd=None, workers=("w1",), spares=(), expelled=(), replaced=None, **options):
+def hear(answers, own_keys, *, masters=tuple(MASTERS), etcd=None, workers=("w1",), spares=(), expelled=(), replaced=None, **options):
     """Ask as the action does."""
     names = list(dict.fromkeys([*masters, *(etcd or masters), *workers]))
     topology = {
