@@ -27,13 +27,12 @@ UPDATE = (
 
 def of_masters(keys: Keys, masters: Sequence[Testimony]) -> Iterator[Finding]:
     """What most masters say against the directory. If only some differ, they are the outdated ones, and the run repairs them."""
-    said = [found for master in masters if (found := list(differences(keys, master)))]
+    said = {master.host: found for master in masters if (found := list(differences(keys, master)))}
     if 2 * len(said) <= len(masters):
         return
-    names = show_hosts(master.host for master in masters if any(differences(keys, master)))
     for kind, (what, remedy) in _WORDS.items():
-        if reasons := dict.fromkeys(reason for found in said for own, reason in found if own == kind):
-            yield Finding(kind, what.format(pki=keys.directory, hosts=names, reasons=" and ".join(reasons)), remedy)
+        if reasons := dict.fromkeys(reason for found in said.values() for own, reason in found if own == kind):
+            yield Finding(kind, what.format(pki=keys.directory, hosts=show_hosts(said), reasons=" and ".join(reasons)), remedy)
 
 
 def differences(keys: Keys, master: Testimony) -> Iterator[tuple[Kind, str]]:
