@@ -5,7 +5,7 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _history_files
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _history_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim
 
 

@@ -34,7 +34,7 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    # The rules are in plugins/plugin_utils/_components/_rollout_plan.py.
+    # The rules are in plugins/plugin_utils/_rollout/_rollout_plan.py.
     - name: Decide the order in which hosts are changed
       ansible.builtin.include_role:
         name: quorate.kubernetes.cluster

@@ -1,5 +1,5 @@
 ---
-# The comparisons of all later stages. Their modules note what differs: see plugins/plugin_utils/_action/_preview.py.
+# The comparisons of all later stages. Their modules note what differs: see plugins/plugin_utils/_run/_preview.py.
 - name: Preview the CAs, and find the workers without changes
   hosts: "{{ lookup('quorate.kubernetes.plan', 'preview.cluster.hosts') }}"
   strategy: ansible.builtin.linear

@@ -15,16 +15,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError, Link, Pinned
 from ansible_collections.quorate.kubernetes.plugins.modules.artifacts import ARGUMENT_SPEC
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
-    _arguments,
-    _groups,
-    _host_action,
-    _observation,
-    _preview,
-    _programs,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _groups, _host_action
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver, Unresolved
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _programs
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _preview
 
 MODULE = "quorate.kubernetes.artifacts"
 

@@ -13,28 +13,24 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
-    _arguments,
-    _denials,
-    _folder_owners,
-    _observation,
-    _preview,
-    _scale_record,
-    _workspace,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _denials
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _authority,
     _authority_apply,
+    _folder_owners,
     _moved_members,
     _plan,
     _pool_secrets,
     _rotation,
     _rotation_repair,
+    _workspace,
     _x509,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory, _scale_record
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file, _preview
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "allow_workspace": {"type": "bool", "default": False},

@@ -9,8 +9,8 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _executions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _executions, _host_action
 
 WITH_ACTION = ("command", "copy", "package", "reboot", "wait_for_connection")
 WITHOUT_ACTION = ("file", "lineinfile", "ping", "slurp", "systemd_service")

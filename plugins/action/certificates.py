@@ -15,15 +15,11 @@ from typing import Any, Optional
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
-    _arguments,
-    _certificate_plan,
-    _denials,
-    _host_action,
-    _observation,
-    _preview,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _certificate_plan, _denials
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _plan, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _preview
 
 MODULE = "quorate.kubernetes.certificates"
 

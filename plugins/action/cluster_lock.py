@@ -18,9 +18,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files im
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import wait_until
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _decision, _host_action, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _decision, _host_action
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _folder, _holder, _keeper, _run_lock
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document, _files, _memory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "host": {"type": "str", "default": ""},

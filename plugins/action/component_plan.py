@@ -12,14 +12,11 @@ from typing import Any, ClassVar
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
-    _component_definitions,
-    _decision,
-    _groups,
-    _observation,
-    _preview,
-    _templates,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _groups
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _preview
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
 
 
 def _note(notes: _preview.Notes, plans: Mapping[_model.Component, list[_plan.ComponentStep]], actions: Mapping[str, str]) -> None:

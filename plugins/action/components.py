@@ -8,16 +8,13 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
-    _component_definitions,
-    _groups,
-    _host_action,
-    _observation,
-    _templates,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _progress
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _progress
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
 
 
 class ActionModule(_host_action.HostAction):

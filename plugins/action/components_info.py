@@ -7,7 +7,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 
 
 class ActionModule(_host_action.HostAction):

@@ -15,18 +15,12 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _drill_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
-    _arguments,
-    _backups,
-    _host_action,
-    _remote_state,
-    _snapshots,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _keys, _snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _backups, _keys, _snapshot, _snapshot_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._drill import _proof
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._drill._proof import DrillError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import newest_snapshot
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import count
 
@@ -66,7 +60,7 @@ class ActionModule(_host_action.HostAction):
     def _drill(
         self, path: Path, *, source: str, backups: _backups.Backups, arguments: Mapping[str, Any], task_vars: dict[str, Any]
     ) -> dict[str, Any]:
-        file, host = _snapshots.facts(path), str(self._task.delegate_to or task_vars["inventory_hostname"])
+        file, host = _snapshot_files.facts(path), str(self._task.delegate_to or task_vars["inventory_hostname"])
         if file["problem"]:
             # A download is gone by the time somebody reads this.
             raise DrillError(file["problem"].replace(str(path), path.name))

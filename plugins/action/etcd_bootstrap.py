@@ -9,8 +9,9 @@ import dataclasses
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _observation, _observation_options
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _bootstrap_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _observation_options
 
 BOOTSTRAP = "/etc/etcd/bootstrap.env"
 KUBERNETES_COMPONENTS = frozenset(["kube-apiserver", "kubelet"])

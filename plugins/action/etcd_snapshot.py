@@ -12,7 +12,9 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _folder_owners, _host_action, _snapshots
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _folder_owners
 
 
 class ActionModule(_host_action.HostAction):
@@ -24,8 +26,8 @@ class ActionModule(_host_action.HostAction):
         arguments = dict(self._task.args)
         folder, keep = str(arguments.pop("destination", None) or ""), int(arguments.pop("destination_keep", None) or 0)
         sources = task_vars.get("ansible_inventory_sources") or []
-        folder = _snapshots.safe_folder(folder, sources=sources)
-        if folder and _snapshots.is_read_as_inventory(folder, sources=sources):
+        folder = _snapshot_files.safe_folder(folder, sources=sources)
+        if folder and _snapshot_files.is_read_as_inventory(folder, sources=sources):
             return {**result, "failed": True, "msg": _inventory_folder_error(folder)}
         fetches = bool(folder) and not self._task.check_mode
         if fetches and self._connection.become:
@@ -47,10 +49,10 @@ class ActionModule(_host_action.HostAction):
         name, sha256 = os.path.basename(str(arguments["path"])), str((saved.get("snapshot") or {}).get("sha256", ""))
         try:
             shared = _folder_owners.claim_backups(folder, task_vars, apply=True)
-            path, removed = _snapshots.receive(
+            path, removed = _snapshot_files.receive(
                 folder, name, fetch=lambda target: self._connection.fetch_file(source, target), sha256=sha256, keep=0 if shared else keep
             )
-        except (_snapshots.SnapshotError, _local.LocalError, AnsibleError, OSError) as error:
+        except (_snapshot_files.SnapshotError, _local.LocalError, AnsibleError, OSError) as error:
             return {"failed": True, "msg": f"Copying the snapshot {shlex.quote(source)} to {folder} on the control node failed: {error}"}
         return {"fetched": {"path": path, "removed": removed}, **({"warnings": shared} if shared else {})}
 

@@ -8,9 +8,10 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _healing_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness, _system_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness, _system_checks
 
 
 def pair(topology: Mapping[str, Any], hostvars: Mapping[str, Any], *, dead: Sequence[str], data: str) -> dict[str, str]:

@@ -11,7 +11,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _exposure
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _authorization, _expulsion_report
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization, _expulsion_report
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
 

@@ -12,8 +12,10 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, merge
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _facts, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _shadowing_facts
 
 REPLACED = "a fact that only the collection may set was replaced (host_observation or pki_authorities)"
 REMEDY = "Find the task of the hook that brings this fact: if a module returned it, the host may be compromised"
@@ -34,7 +36,7 @@ class ActionModule(_decision.DecisionAction):
         hostvars, run = task_vars["hostvars"], _observation.run_of(task_vars)
         hosts = sorted(task_vars["groups"]["all"])
         digests = {host: digest(_ansible.raw_variables(hostvars, host), run=run) for host in task_vars["ansible_play_batch"]}
-        found = _facts.problems(hostvars, dict.fromkeys([*hosts, "localhost"]))
+        found = _shadowing_facts.problems(hostvars, dict.fromkeys([*hosts, "localhost"]))
         replaced = [host for host, now in digests.items() if arguments["digests"].get(host, now) != now]
         found += [Problem(what=REPLACED, remedy=REMEDY, hosts=(host,)) for host in replaced]
         lines = [f"{entry['where']}: {entry['what']}. {entry['remedy']}." for entry in merge(found, all_hosts=hosts)]

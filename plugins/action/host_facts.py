@@ -12,10 +12,11 @@ from typing import Any
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups, _host_action, _observation, _observation_options
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups, _host_action
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _observation_options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide
 
 

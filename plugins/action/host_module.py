@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action, _preview
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file, _preview
 
 
 class ActionModule(_host_action.HostAction):

@@ -14,7 +14,7 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import time_stamp
-from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _reset_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 

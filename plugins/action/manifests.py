@@ -13,9 +13,11 @@ import yaml
 from ansible.errors import AnsibleActionFail
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan, _object_record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _observation, _preview, _templates
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file, _preview
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
 
 # The parser of libyaml is ten times as fast, if it is installed.
 _Base: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)

@@ -9,9 +9,11 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan, _node_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _observation, _preview
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _preview
 
 COMPARED = ("present", "initialized")
 """The states that the facts of the hosts can show."""

@@ -13,8 +13,9 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _folder_owners, _snapshots
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _generations, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _folder_owners, _generations, _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -50,7 +51,7 @@ class ActionModule(ActionBase):
         arguments = _arguments.validated(self, ARGUMENT_SPEC)
         folder, name = os.path.split(os.path.abspath(arguments["path"]))
         # The archive stays beside the snapshot.
-        path = os.path.join(_snapshots.safe_folder(folder, sources=(task_vars or {}).get("ansible_inventory_sources") or []), name)
+        path = os.path.join(_snapshot_files.safe_folder(folder, sources=(task_vars or {}).get("ansible_inventory_sources") or []), name)
         if not arguments["passphrase"]:
             return {**result, "changed": False, "plan": [], "removed": [], "warnings": [NO_PASSPHRASE.format(**arguments)]}
         try:

@@ -13,9 +13,10 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _preview, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file, _plan_markdown
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _plan_markdown
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file, _preview, _run_plan
 
 OUTPUTS = ("json", "markdown")
 NEW_PLAN = "Make a new plan with --check and cluster_plan_json, and review it."

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _preview
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file, _preview
 
 
 class ActionModule(_decision.DecisionAction):

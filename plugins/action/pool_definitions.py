@@ -13,18 +13,14 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
-    _arguments,
-    _component_definitions,
-    _expressions,
-    _pool_definitions,
-    _pool_settings,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions, _pool_definitions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _tokens
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _objects, _program
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _memory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _pool_settings
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "certificate_days": {"type": "int", "default": 7},

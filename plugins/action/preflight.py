@@ -10,16 +10,12 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import by_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _groups, _observation, _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
-    _fitness,
-    _identity,
-    _network,
-    _network_findings,
-    _system_checks,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._system_checks import Finding
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _groups
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _identity, _network
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness, _network_findings, _system_checks, _upgrade
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._system_checks import Finding
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 
 SETTINGS = "/etc/kubernetes/cluster.json"
 MOST_LINES = 30

@@ -10,7 +10,9 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _problem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _processes
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _groups, _observation, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _groups
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 
 RESTARTED = {"etcd": "etcd_restart", "master": "control_plane_restart", "node": "nodes_restart"}
 """The group that a host of each kind joins, as if its components had to restart."""

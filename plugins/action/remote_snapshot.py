@@ -12,8 +12,9 @@ from typing import Any, ClassVar
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _backups, _decision, _remote_state, _snapshots
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _backups, _snapshot_files
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state
 
 
 class ActionModule(_decision.DecisionAction):
@@ -33,7 +34,7 @@ class ActionModule(_decision.DecisionAction):
             if arguments["state"] == "sent":
                 plan = self._send(remote, path, keep=arguments["keep"])
             else:
-                folder = _snapshots.safe_folder(str(path), sources=task_vars.get("ansible_inventory_sources") or [])
+                folder = _snapshot_files.safe_folder(str(path), sources=task_vars.get("ansible_inventory_sources") or [])
                 path, is_new = _backups.fetch_latest(remote, folder, apply=not self._task.check_mode)
                 plan = [f"fetch {path.name} from {remote.path}"] * is_new
         except (_client.RemoteError, _local.LocalError, OSError) as error:

@@ -10,10 +10,10 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _remote_state
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state, _state_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state, _state, _state_plan
 
 UNCHECKED = "{pki} differs from {remote}. It was not sent, because this run has not compared it with the masters. Run backup."
 

@@ -9,8 +9,9 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _removal_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _removal_plan
 
 
 class ActionModule(_decision.DecisionAction):

@@ -14,20 +14,23 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _s
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _tokens
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _backups, _decision, _setting_checks, _snapshots
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
+    _backups,
     _encryption,
     _keys,
     _objects,
     _restore_plan,
     _restore_report,
     _snapshot,
+    _snapshot_files,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _value_checks
 
 TOKEN_KEY_FLAGS = ("service-account-key-file", "service-account-signing-endpoint")
 OWN_ENCRYPTION = (
-    f"masters_api_server_flags sets {_setting_checks.ENCRYPTION_FLAG}, so the run cannot check or change encrypted values. That file has to have these "
+    f"masters_api_server_flags sets {_value_checks.ENCRYPTION_FLAG}, so the run cannot check or change encrypted values. That file has to have these "
     "keys of the snapshot: {names}."
 )
 
@@ -49,7 +52,7 @@ class ActionModule(_decision.DecisionAction):
         backups = _backups.Backups.of(arguments, task_vars)
         try:
             path = backups.snapshot(arguments["snapshot"])
-            facts = _snapshots.facts(path)
+            facts = _snapshot_files.facts(path)
             if facts["problem"]:
                 raise _snapshot.SnapshotError(facts["problem"])
         except _snapshot.SnapshotError as error:
@@ -67,7 +70,7 @@ class ActionModule(_decision.DecisionAction):
 
     def _fit(self, path: Path, backups: _backups.Backups, arguments: Mapping[str, Any], *, pools: Mapping[str, Any]) -> dict[str, Any]:
         store = _authority.AuthorityStore(backups.pki_directory, backups.pki_passphrase)
-        is_own = _setting_checks.ENCRYPTION_FLAG in arguments["api_server_flags"]
+        is_own = _value_checks.ENCRYPTION_FLAG in arguments["api_server_flags"]
         needs = _snapshot.needs(_snapshot.values(path))
         search = backups.keys([] if is_own else needs, snapshot=path)
         own_keys = [] if is_own else _keys_of(store)

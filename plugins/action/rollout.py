@@ -8,9 +8,10 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _host_plans, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _host_plans
 
 RESULTS = (_host_plans.ETCD, _host_plans.CONTROL_PLANE, _host_plans.NODE, _host_plans.REBOOT)
 

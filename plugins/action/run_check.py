@@ -11,9 +11,10 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _host_plans, _observation, _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._rollout_plan import HostPlan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _verify
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _host_plans, _model, _run_plan, _verify
 
 RESULTS = {
     _host_plans.ETCD: ("etcd", "snapshot_timer"),

@@ -11,9 +11,9 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _model, _objects
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _smoke_report
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _smoke_report
 
 
 def cluster_arguments(topology: Mapping[str, Any], *, master: str, hosts: list[str]) -> dict[str, Any]:

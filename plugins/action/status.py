@@ -18,7 +18,8 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import by_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _groups, _snapshots
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _groups
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation, _rotation_repair
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _plan as _pki_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
@@ -95,7 +96,7 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
     issuers = {name: store.issuer(name) for name in (_pki_model.ALL_AUTHORITIES if topology.get("pools") else _pki_model.AUTHORITIES)}
     observed = {name: _status_model.observation_of(one.get("status_host")) for name, one in variables.items()}
     folder, memory = arguments["backup_directory"], _memory.read()
-    folders = (folder, _snapshots.hidden(folder)) if folder else ()
+    folders = (folder, _snapshot_files.hidden(folder)) if folder else ()
     return _status_model.Facts(
         now=now,
         topology=topology,
@@ -152,8 +153,8 @@ def _write(report: Mapping[str, Any], directory: str, *, sources: Sequence[str])
     """Write the files. Return why they were not written, or an empty text."""
     if not directory:
         return ""
-    directory = _snapshots.safe_folder(directory, sources=sources)
-    if _snapshots.is_read_as_inventory(directory, sources=sources):
+    directory = _snapshot_files.safe_folder(directory, sources=sources)
+    if _snapshot_files.is_read_as_inventory(directory, sources=sources):
         return (
             f"status.json and status.html were not written, because Ansible reads the files in {directory} as inventory. Add '^{os.path.basename(directory)}$' "
             "to ignore_patterns in the section [inventory] of ansible.cfg, or set status_directory to a folder outside of the inventory."

@@ -18,28 +18,26 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import NOT_CONTACTED, SHOWN_PROBLEMS, Problem, merge, render
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
-    _arguments,
-    _authority_check,
-    _expressions,
-    _facts,
-    _inventory_files,
-    _inventory_folder,
-    _inventory_reader,
-    _inventory_records,
-    _inventory_sources,
-    _pool_settings,
-    _remote_state,
-    _scale_record,
-    _setting_checks,
-    _templates,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _variables as _deprecated_variables
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks, _group_checks, _host_checks, _other_tools
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._topology import problems, topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _run_lock
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _inventory_records, _memory, _scale_record
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _remote_state
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import (
+    _authority_check,
+    _expressions,
+    _pool_settings,
+    _reader,
+    _shadowing_facts,
+    _state_folder,
+    _templates,
+    _unread_files,
+    _unread_sources,
+    _value_checks,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _checkout
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -92,13 +90,13 @@ class ActionModule(ActionBase):
         if too_many := _group_checks.size_problems(hosts):
             return {**result, **refusal(too_many)}
         # First, because all other checks would read the facts in place of the variables.
-        if shadowing := _facts.problems(task_vars["hostvars"], dict.fromkeys([*hosts, "localhost"])):
+        if shadowing := _shadowing_facts.problems(task_vars["hostvars"], dict.fromkeys([*hosts, "localhost"])):
             return {**result, **refusal(shadowing)}
         variables = {host: _ansible.raw_variables(task_vars["hostvars"], host) for host in hosts}
         if _is_second(variables.values(), run=arguments["run"]):
             return {**result, "failed": True, "msg": SECOND_PLAYBOOK}
         read, beside, found = self._read(groups, variables=variables, task_vars=task_vars, again=bool(arguments["run"]))
-        folder, state_problems = _inventory_folder.of_state(read.settings, folder=beside)
+        folder, state_problems = _state_folder.of_state(read.settings, folder=beside)
         # Other problems would follow from these, and their remedies would be wrong.
         found = found or state_problems or _group_checks.several_clusters(read.inventory)
         remote, remote_warnings, found = ({}, [], found) if found else _remote_state.fetch(read, folder=folder)
@@ -121,15 +119,15 @@ class ActionModule(ActionBase):
             *replacement_problems,
             *expulsion_problems,
             *read.problems,
-            *([] if arguments["run"] else self._unread_files(groups, variables=variables, task_vars=task_vars)),
-            *_inventory_folder.authority_problems(settings, folder=folder),
+            *([] if arguments["run"] else self._unread_problems(groups, variables=variables, task_vars=task_vars)),
+            *_state_folder.authority_problems(settings, folder=folder),
             *_authority_check.problems(settings, folder=folder),
             *problems(inventory),
             *_flag_checks.problems(inventory),
             *_other_tools.problems(inventory, found=read.of_other_tools, given=settings.given),
         ]
         check = functools.partial(
-            _setting_checks.problems,
+            _value_checks.problems,
             pods=inventory.setting("cluster_pod_network"),
             installs=arguments["installs"],
             has_template=_templates.Templates(self, task_vars).has,
@@ -162,17 +160,17 @@ class ActionModule(ActionBase):
 
     def _read(
         self, groups: Mapping[str, list[str]], *, variables: Mapping[str, Mapping[str, Any]], task_vars: Mapping[str, Any], again: bool
-    ) -> tuple[_inventory_reader.Read, str, list[Problem]]:
+    ) -> tuple[_reader.Read, str, list[Problem]]:
         """The variables, the folder of the inventory, and the problems that make all other checks pointless."""
         sources = task_vars.get("ansible_inventory_sources") or []
-        folders = {host: _inventory_folder.of_host(own, templar=self._templar) for host, own in variables.items()}
-        folder, found = _inventory_folder.find(folders, groups=groups, sources=sources)
-        reader = _inventory_reader.Reader(templar=self._templar, task_vars=task_vars, of_play=_ansible.play_names(self), again=again)
+        folders = {host: _state_folder.of_host(own, templar=self._templar) for host, own in variables.items()}
+        folder, found = _state_folder.find(folders, groups=groups, sources=sources)
+        reader = _reader.Reader(templar=self._templar, task_vars=task_vars, of_play=_ansible.play_names(self), again=again)
         read = reader.read(groups, variables=variables, folder=folder)
         if not folder:
-            folder, found = _inventory_folder.from_settings(read.settings)
+            folder, found = _state_folder.from_settings(read.settings)
             read = reader.read(groups, variables=variables, folder=folder)
-        unparsed = _inventory_sources.problems(
+        unparsed = _unread_sources.problems(
             sources,
             parsed=_ansible.parsed_sources(task_vars["hostvars"]),
             used={str(own.get("inventory_file")) for own in variables.values()},
@@ -180,27 +178,27 @@ class ActionModule(ActionBase):
         )
         return read, folder, [*unparsed, *found]
 
-    def _unread_files(
+    def _unread_problems(
         self, groups: Mapping[str, list[str]], *, variables: Mapping[str, Mapping[str, Any]], task_vars: Mapping[str, Any]
     ) -> list[Problem]:
         """Files in group_vars and host_vars that Ansible does not read."""
-        read = _inventory_files.vars_folders(task_vars.get("ansible_inventory_sources") or [])
+        read = _unread_files.vars_folders(task_vars.get("ansible_inventory_sources") or [])
         # Ansible reads those beside a playbook only for the plays of this file, and not for the playbooks that it imports.
         playbooks = [os.path.dirname(os.path.abspath(path)) for path in _ansible.command_line().get("args") or () if os.path.isfile(path)]
         project = [os.getcwd()] if any(Path(folder).parent == Path.cwd() for folder in read) else []
-        of_hosts = {_inventory_folder.of_host(own, templar=self._templar) for own in variables.values()}
+        of_hosts = {_state_folder.of_host(own, templar=self._templar) for own in variables.values()}
         others = {*playbooks, *project, *of_hosts} - {"", task_vars.get("playbook_dir")}
 
         def lost(path: Path) -> list[str]:
             try:
                 content = self._loader.load_from_file(str(path))
-                return _inventory_files.lost_variables(
+                return _unread_files.lost_variables(
                     content, declared=_expressions.known().specs, variables=[task_vars, *variables.values()]
                 )
             except AnsibleError:
                 return []
 
-        return list(_inventory_files.unread_problems(read=read, others=others, groups=groups, hosts=variables, lost=lost))
+        return list(_unread_files.unread_problems(read=read, others=others, groups=groups, hosts=variables, lost=lost))
 
     def _tasks_problem(self, path: str) -> str:
         """Why a path is no tasks file; empty if it is one."""

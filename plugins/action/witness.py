@@ -13,11 +13,12 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record, _tokens
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _memory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _checkout, _hearing, _testimony
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Kind
 

@@ -42,8 +42,9 @@ from typing import Any
 
 from ansible.plugins.callback import CallbackBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _executions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._executions import COMMAND, MODULE
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _executions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._executions import COMMAND, MODULE
 
 ON_CONTROL_NODE = frozenset(
     {"add_host", "assert", "debug", "fail", "group_by", "meta", "pause", "set_fact", "set_stats", "validate_argument_spec"}

@@ -39,7 +39,7 @@ _value:
 from collections.abc import Callable, Collection
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _authorization
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
 
 
 def authorization_config(_input: Collection[str], *, unreachable: str) -> dict[str, Any]:

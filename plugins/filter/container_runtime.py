@@ -52,7 +52,7 @@ _value:
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _container_runtime
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _container_runtime
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 
 

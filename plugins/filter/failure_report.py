@@ -40,8 +40,8 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _failure, _restarts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure, _restarts
 
 
 def failure_report(_input: Sequence[str], hostvars: Mapping[str, Any]) -> str:

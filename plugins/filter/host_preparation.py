@@ -59,7 +59,8 @@ import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness, _network
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness
 
 
 def host_preparation(

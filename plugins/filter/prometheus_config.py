@@ -33,7 +33,7 @@ _value:
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _scraping
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _scraping
 
 
 class FilterModule:

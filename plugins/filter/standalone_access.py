@@ -36,7 +36,7 @@ _value:
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _standalone
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _standalone
 
 
 def standalone_access(_input: Mapping[str, Any]) -> list[dict[str, Any]]:

@@ -40,7 +40,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _unit_arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _unit_arguments
 
 
 def unit_arguments(_input: Mapping[str, Any]) -> str:

@@ -43,8 +43,8 @@ import dataclasses
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _restarts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _restarts
 
 
 def upgrade_summary(_input: Mapping[str, Any], hostvars: Mapping[str, Any]) -> dict[str, Any]:

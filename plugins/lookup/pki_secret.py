@@ -64,8 +64,8 @@ from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _preview
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _preview
 
 TERMS = {"service_account_key": _authority.SIGNING_KEY, "encryption_keys": _authority.ENCRYPTION_KEYS, "pool_authority_key": "pools/ca.key"}
 # In check mode, templates need values before the secrets exist.

@@ -41,7 +41,7 @@ from typing import Any, Optional
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _snapshots
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
 
 
 class LookupModule(LookupBase):
@@ -49,4 +49,4 @@ class LookupModule(LookupBase):
 
     def run(self, terms: list[Any], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[dict[str, Any]]:
         self.set_options(var_options=variables, direct=kwargs)
-        return [_snapshots.facts(Path(str(term)).expanduser()) for term in terms]
+        return [_snapshot_files.facts(Path(str(term)).expanduser()) for term in terms]

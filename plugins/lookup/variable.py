@@ -46,8 +46,8 @@ from typing import Any, Optional
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _expressions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variables import VariableError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 
 class LookupModule(LookupBase):

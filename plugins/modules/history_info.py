@@ -41,8 +41,7 @@ runs:
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _history_files
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _history_files, _host
 
 ARGUMENT_SPEC: dict[str, Any] = {"number": {"type": "int", "default": 20}}
 

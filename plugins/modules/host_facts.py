@@ -324,11 +324,11 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe as _components_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _reboot_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _observe as _etcd_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _platform, _system, _units
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _network_observe, _pod_network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _observe as _kubernetes_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _reboot_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _observe as _pki_observe
 
 ARGUMENT_SPEC: dict[str, Any] = {

@@ -100,7 +100,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _host_reset, _reset_apply, _reset_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _host_reset, _reset_apply, _reset_plan
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "delete_data": {"type": "bool", "default": False},

@@ -104,7 +104,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _observe as _kubernetes_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _peers_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._witness import _peers_observe
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "question": {"type": "dict", "default": {}},

@@ -20,7 +20,7 @@ import yaml
 
 # Only pytest makes ansible_collections importable, so import this by its path in the repository.
 from plugins.module_utils import _component_table
-from plugins.plugin_utils import _size_table
+from plugins.plugin_utils._inventory import _size_table
 from tests.cluster import cis
 
 HEADING = "## Variables"

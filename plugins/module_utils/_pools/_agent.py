@@ -21,8 +21,8 @@ from typing import Any, NoReturn, Optional
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _units
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _reset_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _credentials, _machine, _model, _request
+from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_plan
 
 # The user data writes the first file, and its loader the next two.
 JOIN = f"{_credentials.FOLDER}/join.json"

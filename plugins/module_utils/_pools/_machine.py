@@ -22,8 +22,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _apply, _observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _network, _platform, _system, _units
-from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _host_reset, _reset_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _credentials, _model, _request
+from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _host_reset, _reset_plan
 
 Definition = Mapping[str, Any]
 

@@ -13,9 +13,10 @@ from typing import Any, ClassVar
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _executions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _executions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 
 INTERPRETER = "ansible_python_interpreter"
 

@@ -15,11 +15,10 @@ from ansible_collections.quorate.kubernetes.plugins.action import etcd_bootstrap
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _bootstrap_plan, _healing_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _removal_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _removal_plan, _rollout_plan
 
 Variables = Mapping[str, Any]
 

@@ -13,9 +13,9 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import network, node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.module_utils._settings import merge
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import scalar
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _label_checks, _network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import KUBERNETES, Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._unit_arguments import scalar
 
 Findings = Iterator[tuple[str, str]]
 """What is wrong, and the remedy."""

@@ -12,7 +12,7 @@ import dataclasses
 import json
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import network
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _size_table
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _size_table
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._record import RecordError
 
 FILE = "scale.json"

@@ -21,8 +21,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import Pool
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _size_table
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _cluster_checks,
     _expulsion,
     _group_checks,
     _host_checks,
@@ -32,7 +32,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _pool_checks,
     _ports,
     _scale,
-    _setting_checks,
+    _size_table,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
@@ -183,7 +183,7 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     yield from _host_checks.problems(inventory)
     yield from _expulsion.problems(inventory.hosts, inventory.expulsions)
     yield from _label_checks.problems(inventory)
-    yield from _setting_checks.problems(inventory)
+    yield from _cluster_checks.problems(inventory)
     yield from _network_checks.problems(inventory)
     yield from _pool_checks.problems(inventory)
 
@@ -205,7 +205,7 @@ def topology(inventory: Inventory) -> Topology:
     return Topology(
         scale=scale,
         by_size=by_size,
-        room_for_nodes=_setting_checks.room_for_nodes(inventory),
+        room_for_nodes=_cluster_checks.room_for_nodes(inventory),
         is_new=inventory.is_new,
         name=inventory.setting("cluster_name"),
         domain=inventory.setting("cluster_domain"),
@@ -254,7 +254,7 @@ def topology(inventory: Inventory) -> Topology:
 def _separates_events(inventory: Inventory, by_size: Mapping[str, Any]) -> bool:
     """Whether the hosts of etcd run a second one for Events."""
     chosen: str = inventory.setting("cluster_events_store")
-    if chosen == "auto" and inventory.scale.events_by_size and not _setting_checks.masters_with_overrides(inventory):
+    if chosen == "auto" and inventory.scale.events_by_size and not _cluster_checks.masters_with_overrides(inventory):
         chosen = by_size["cluster_events_store"]
     return chosen == "separate"
 

@@ -16,8 +16,7 @@ import shlex
 from collections.abc import Mapping, Sequence
 from typing import Any, Literal
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
-from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _history_files
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _history_files
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 
 DIRECTORY = "/run/quorate-lock"

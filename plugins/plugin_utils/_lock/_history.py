@@ -9,8 +9,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._observation_shape import TEXT, by_name, fields, items
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_shape import TEXT, by_name, fields, items
 
 RUNNING, FINISHED, FAILED = "running", "finished", "failed"
 

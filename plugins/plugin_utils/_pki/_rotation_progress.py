@@ -12,8 +12,7 @@ import hashlib
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _inputs
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _host_files, _pool_secrets, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _host_files, _inputs, _pool_secrets, _x509
 
 Observation = Mapping[str, Any]
 

@@ -19,8 +19,7 @@ from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _inputs
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _host_files, _rotation, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _host_files, _inputs, _rotation, _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._authority_apply import AuthorityStep
 
 if TYPE_CHECKING:

@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _node_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _approval_plan, _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
 
 Summary = Mapping[str, Any]
 

@@ -12,13 +12,12 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import RESTART, START, UNCHANGED, host_action
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._rollout_plan import HostPlan, RolloutStep
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._bootstrap_plan import BOOTSTRAP
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness, _network_findings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS, LEAVING, LEAVING_ETCD
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _pool_secrets
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness, _network_findings, _upgrade
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan, RolloutStep
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model
 
 SHOWN_STEPS = 50

@@ -17,7 +17,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import UNCHANGED
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._rollout_plan import HostPlan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
 
 FORMAT = "quorate.kubernetes.plan/1"
 DRIFT, NO_DRIFT, INCOMPLETE = "drift", "no_drift", "incomplete"

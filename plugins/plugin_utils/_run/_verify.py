@@ -9,7 +9,7 @@ from collections.abc import Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import UNCHANGED
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._rollout_plan import HostPlan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
 
 INSTALL_PROGRAMS = "install the programs"
 

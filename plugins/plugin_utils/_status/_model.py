@@ -20,9 +20,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _problem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_FOLDER
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network, _network_findings, _system_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _network_findings, _system_checks, _upgrade
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _finding
 
 KEYS = {

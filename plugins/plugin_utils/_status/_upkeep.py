@@ -11,9 +11,8 @@ from collections.abc import Iterator, Sequence
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _upgrade
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority_apply
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness, _upgrade
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import newest_snapshot as time_of_newest
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (

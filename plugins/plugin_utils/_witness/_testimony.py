@@ -16,7 +16,8 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model import POOLS
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._observation_shape import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_shape import (
     BOOLEAN,
     LARGEST,
     TEXT,
@@ -25,7 +26,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._ob
     items,
     nullable,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _authorization
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _host_files, _pool_secrets, _rotation
 
 BUNDLES = {

@@ -1,5 +1,5 @@
 ---
-# The next run finds it if this one is interrupted. See plugins/module_utils/_operations/_reboot_observe.py.
+# The next run finds it if this one is interrupted. See plugins/module_utils/_components/_reboot_observe.py.
 - name: Record on the host that it has to reboot
   quorate.kubernetes.builtin:
     module: lineinfile

@@ -5,8 +5,8 @@ from __future__ import annotations
 import contextlib
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _peers
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
+from ansible_collections.quorate.kubernetes.plugins.module_utils._witness import _peers
 from tests.bench.played.api import API_SERVER, Server
 from tests.bench.played.etcd import LOCAL, OBJECTS
 

@@ -7,7 +7,7 @@ import urllib.parse
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _peers_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._witness import _peers_observe
 
 from .harness import NEWER, OLDER, binaries
 

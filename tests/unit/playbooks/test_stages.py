@@ -14,10 +14,9 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model, _run_plan
 
 ROOT = Path(__file__).resolve().parents[3]
 HOSTS = ("m1", "m2", "m3")

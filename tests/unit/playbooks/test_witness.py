@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _authorization
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
 from tests.bench.played.cluster import ROOT, Cluster
 
 # These only start other playbooks, or install a timer that does. An outdated checkout has to be able to remove its timers.

@@ -12,7 +12,7 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations import _authorization
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
 
 ROOT = Path(__file__).resolve().parents[3]
 MASTERS = ["m1", "m2", "m3"]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._expressions import ROLES, known
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._expressions import ROLES, known
 
 EXPRESSION = re.compile(r"\{\{.*?\}\}(?!\})|\{%.*?%\}", re.DOTALL)
 PARSED = re.compile(r"( \| default\(.*?\))? \| quorate\.kubernetes\.as_(list|mapping)| and | is not none")

@@ -12,7 +12,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _reset_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_plan
 
 ROLE = Path(__file__).resolve().parents[3] / "roles/monitoring"
 CERTIFICATE = "ssl crt /etc/kubernetes/metrics-proxy/serving.crt ca-file /etc/kubernetes/pki/ca-chain.crt verify required"

@@ -8,8 +8,7 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import plan_file
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _preview, _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _plan_file
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _plan_file, _preview, _run_plan
 
 HOSTS = ["m1", "w1"]
 CHANGE = _plan_file.Change("m1", "component", "kubelet", "restart")

@@ -9,8 +9,8 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import rollout
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_plans
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _host_plans
 
 TOPOLOGY: dict[str, Any] = {"run": "7", "masters": ["m1"], "etcd": ["m1", "e1"]}
 NODE = {"actions": {"kubelet": "restart"}}

@@ -7,7 +7,7 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import run_check, run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 from tests import observations
 from tests.observations import NETWORK
 

@@ -16,8 +16,8 @@ import pytest
 import yaml
 
 import ansible_collections.quorate.kubernetes.plugins.action.topology as action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _expressions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 ROOT = Path(action.__file__).parents[2]  # the collection, below ansible_collections/quorate/kubernetes
 INVENTORIES = Path(__file__).resolve().parents[4] / "inventories"

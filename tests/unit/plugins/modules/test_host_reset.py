@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
-from ansible_collections.quorate.kubernetes.plugins.module_utils._operations import _host_reset, _reset_apply, _reset_observe, _reset_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _host_reset, _reset_apply, _reset_observe, _reset_plan
 from ansible_collections.quorate.kubernetes.plugins.modules import host_reset
 
 

@@ -8,8 +8,7 @@ import random
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _snapshots
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot, _snapshot_files
 from tests import snapshots
 
 OLD, NEW = ({"name": f"key-{name}", "secret": base64.b64encode(name.encode().ljust(32)).decode()} for name in ("old", "new"))
@@ -29,7 +28,7 @@ def test_values_of_any_number_and_size_come_back_and_waste_little(tmp_path, coun
     written = {f"/registry/pods/{index}": bytes([index % 256]) * size for index in range(count)}
     path = snapshots.write(tmp_path / "s.db", written)
     assert contents(path) == written
-    assert _snapshots.facts(path)["problem"] == ""
+    assert _snapshot_files.facts(path)["problem"] == ""
     assert path.stat().st_size < count * (size + 70) * 1.2 + 70_000
     assert path.stat().st_mode & 0o777 == 0o600
 

@@ -7,7 +7,6 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _expressions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._flag_checks import (
     API_SERVER,
@@ -17,6 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._fla
     SCHEDULER,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 from tests.defaults import DEFAULTS
 
 

@@ -9,7 +9,8 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _fitness, _scale, _topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _scale, _topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness
 from tests.unit.plugins.plugin_utils._inventory.test_topology import fact, inventory
 
 NEW, OLD = _scale.Scale(local_etcd=True, nftables=True, policies=True), _scale.Scale()

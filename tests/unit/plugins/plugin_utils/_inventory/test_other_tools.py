@@ -6,9 +6,9 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _expressions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _other_tools
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 DEFAULTS = {"cluster_version": "1.37.1", "cluster_domain": "cluster.local"}
 INVENTORY = Inventory(groups={"masters": ["a"]}, variables={}, connections={"a": "192.0.2.1"}, defaults=DEFAULTS)

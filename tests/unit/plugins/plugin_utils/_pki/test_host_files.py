@@ -10,7 +10,7 @@ from typing import Any
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _standalone
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _standalone
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _host_files
 
 ROLES = Path(__file__).resolve().parents[5] / "roles"

@@ -5,7 +5,7 @@ from __future__ import annotations
 import dataclasses
 import json
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components import _rollout_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model
 
 

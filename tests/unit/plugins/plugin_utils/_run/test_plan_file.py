@@ -7,7 +7,7 @@ import json
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._components._rollout_plan import HostPlan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file
 
 KEY = _plan_file.key_from("secret")

@@ -1,0 +1,65 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: observes a host, plans its reset, and runs the steps."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_apply, _reset_observe, _reset_plan
+
+
+class HostReset:
+    """Everything that the collection installed on this host."""
+
+    def __init__(self, params: dict[str, Any]) -> None:
+        self._params = params
+        self._observed = _reset_plan.Observed()
+        self.backed_up: dict[str, str] = {}
+        self.warnings: list[str] = []
+
+    def plan(self) -> list[_reset_plan.ResetStep]:
+        directories = self._params["runtime_directories"]
+        _reset_plan.check_directories(directories)
+        self._observed = _reset_observe.observe(directories)
+        if self._params["pods_only"]:
+            return _reset_plan.plan_pods(self._observed)
+        return _reset_plan.plan(self._observed, delete_data=self._params["delete_data"])
+
+    @property
+    def foreign(self) -> dict[str, list[str]]:
+        return _reset_plan.foreign(self._observed)
+
+    def apply(self, steps: list[_reset_plan.ResetStep]) -> None:
+        for step in steps:
+            self._apply(step.verb, step.target)
+
+    def _apply(self, verb: str, target: str) -> None:
+        if verb == "stop":
+            _reset_apply.stop(target)
+        elif verb == "disable":
+            _units.systemctl(verb, target)
+        elif verb == "end":
+            _reset_apply.terminate_pod_processes(self._params["grace_period"])
+        elif verb == "reload":
+            self._reload()
+        elif verb == "clear":
+            _reset_apply.clear(target, _files.names_in(target))
+        elif verb == "delete":
+            _reset_apply.clear(target, _files.data_in(target))
+        elif verb == "back up":
+            self.backed_up[target] = _reset_apply.back_up_data(target)
+        elif verb == "remove records in":
+            _reset_apply.remove_records()
+        elif warning := _reset_apply.REMOVALS[verb](target):
+            self.warnings.append(warning)
+
+    def _reload(self) -> None:
+        """Make systemd forget the units."""
+        _units.systemctl("daemon-reload")
+        for unit in self._observed.units:
+            if unit.own:
+                # Fails if the unit never failed.
+                _host.run(["systemctl", "reset-failed", unit.service], check=False)

@@ -1,0 +1,168 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: carries out the steps that remove the collection from a host."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import shutil
+import signal
+from collections.abc import Callable, Iterable, Mapping, Sequence
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units, _users
+from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _remains, _reset_observe, _reset_plan
+
+STOP_SECONDS = 30.0
+GONE_SECONDS = 10.0
+
+
+def stop(unit: str) -> None:
+    """Stop a unit, and kill it if it does not stop in time. An API server without etcd, for example, does not stop by itself."""
+
+    def has_ended() -> bool:
+        return _units.unit_states([unit])[unit].ended
+
+    _units.systemctl("stop", "--no-block", unit)
+    if not _host.wait_until(has_ended, timeout=STOP_SECONDS):
+        _units.systemctl("kill", "--signal", "KILL", unit)
+        if not _host.wait_until(has_ended, timeout=GONE_SECONDS):
+            raise _host.HostError(f"{unit} still runs, although it was killed. Restart the host and run again.")
+
+
+def terminate_pod_processes(grace: float) -> None:
+    """Terminate the processes of pods, and kill those that do not end in time."""
+    for signal_number, seconds in ((signal.SIGTERM, grace), (signal.SIGKILL, GONE_SECONDS)):
+        for pid in _reset_observe.pod_processes():
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal_number)
+        if _host.wait_until(lambda: not _reset_observe.pod_processes(), timeout=seconds):
+            return
+    left = ", ".join(f"{pid} ({program or 'unknown program'})" for pid, program in _reset_observe.pod_processes().items())
+    raise _host.HostError(f"Ending the processes of pods failed: {left} did not end. Restart the host and run again.")
+
+
+def remove_cgroup(path: str) -> None:
+    """Remove a cgroup and the cgroups inside. It may be gone already, or busy until its last process has ended."""
+
+    def is_gone() -> bool:
+        for folder, _folders, _names in os.walk(path, topdown=False):
+            remove_directory(folder)
+        return not os.path.exists(path)
+
+    if not _host.wait_until(is_gone, timeout=GONE_SECONDS):
+        raise _host.HostError(f"Removing the cgroup {path} failed: it is still in use. Run again.")
+
+
+def remove_namespace(path: str) -> str:
+    """Remove a named network namespace. Returns a warning if its file cannot be removed now."""
+    _host.run(["umount", path], check=False)
+    try:
+        _files.remove_file(path)
+    except _host.HostError:
+        # "ip netns add" mounts the directory on itself, which hides the namespaces that were mounted inside before.
+        return f"{path} stays until the next boot, because something is mounted over it. It is empty."
+    return ""
+
+
+def remove_interface(name: str) -> None:
+    """Remove a network interface. It may be gone already: a veth interface is removed together with its peer."""
+    completed = _host.run(["ip", "link", "delete", name], check=False)
+    if completed.code and name in os.listdir(_reset_observe.INTERFACES):
+        raise _host.HostError(f"Removing the interface {name} failed: {completed.err.strip()}")
+
+
+def remove_rules(family: str) -> None:
+    rules, _count = _remains.without_our_rules(_reset_observe.output_of(f"{family}-save"))
+    if rules:
+        _host.run([f"{family}-restore", "--noflush", "--wait", "30"], stdin=rules.encode())
+
+
+def unmount(path: str) -> None:
+    """Remove the topmost mount at a path."""
+    if _host.run(["umount", path], check=False).code == 0 or not os.path.ismount(path):
+        return
+    # It is busy. A lazy unmount detaches it now, and ends when no process uses it any more.
+    _host.run(["umount", "--lazy", path])
+
+
+def clear(path: str, names: Sequence[str]) -> None:
+    """Delete these entries of a directory. Then remove the directory if it is empty, and neither a mount point nor a link."""
+    # Do not delete the content of mounts, which may be volumes with user data.
+    if mounted := _reset_observe.mounted([path]):
+        raise _host.HostError(
+            f"{path} was not deleted, because something is still mounted there: {', '.join(mounted)}. Unmount it and run again."
+        )
+    _delete_entries(path, names)
+    if _reset_observe.can_be_removed(path):
+        remove_directory(path)
+
+
+def _delete_entries(path: str, names: Iterable[str]) -> None:
+    try:
+        for name in names:
+            inside = os.path.join(path, name)
+            if os.path.isdir(inside) and not os.path.islink(inside):
+                shutil.rmtree(inside)
+            else:
+                os.unlink(inside)
+    except OSError as error:
+        raise _host.HostError(f"Deleting {error.filename or path} failed: {error.strerror}. Correct this and run again.") from error
+
+
+def back_up_data(path: str) -> str:
+    """Back up data by renaming its directory, and let only root read it: the user ID of its owner may be reused for another user."""
+    target = _files.back_up(path)
+    if target is None:
+        raise _host.HostError(f"{path} vanished before it could be backed up. Run again.")
+    _files.set_attributes(target, mode="0700", owner="root", group="root")
+    return target
+
+
+def remove_directory(path: str) -> None:
+    """Remove a directory if it is empty."""
+    with contextlib.suppress(OSError):
+        os.rmdir(path)
+
+
+def _run(*arguments: str) -> None:
+    _host.run(arguments)
+
+
+def remove_user(name: str) -> None:
+    """Remove a system user, and its group if C(userdel) leaves that."""
+    _host.run(["userdel", name])
+    with contextlib.suppress(_host.HostError):
+        _users.group_id(name)
+        _host.run(["groupdel", name])
+
+
+def remove_records() -> None:
+    """Remove the records. The record of components goes last, since an interrupted reset needs it to continue."""
+    state = _files.STATE_DIRECTORY
+    names = [name for name in os.listdir(state) if name in _reset_observe.RECORDS or _reset_plan.is_leftover(name)]
+    _delete_entries(state, sorted(names, key=lambda name: name == _reset_observe.RECORDS[0]))
+    remove_directory(state)
+
+
+def remove_locks() -> None:
+    """Remove the lock files of this host."""
+    for name in os.listdir(_files.LOCK_DIRECTORY):
+        if name.startswith("quorate-") and name.endswith(".lock"):
+            _files.remove_file(os.path.join(_files.LOCK_DIRECTORY, name))
+
+
+REMOVALS: Mapping[str, Callable[[str], str | None]] = {
+    "remove": _files.remove_file,
+    "remove cgroup": remove_cgroup,
+    "remove directory": remove_directory,
+    "remove interface": remove_interface,
+    "remove network namespace": remove_namespace,
+    "remove route": lambda route: _run("ip", "route", "delete", *route.split()),
+    "remove rules": remove_rules,
+    "remove table": lambda table: _run("nft", "delete", "table", *table.split()),
+    "remove user": remove_user,
+    "unmount": unmount,
+}
+"""The function for each verb of a step that removes something. It may return a warning about something that stays."""

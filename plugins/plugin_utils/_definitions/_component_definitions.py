@@ -1,0 +1,54 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: reads the components that a task defines, and renders their templates."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
+
+
+class DefinitionError(Exception):
+    """The components of a task are not valid."""
+
+
+def parse(
+    entries: Iterable[Mapping[str, Any]], templates: _templates.Templates
+) -> tuple[list[dict[str, Any]], list[_components_model.Component]]:
+    """The definitions with rendered templates, because hosts cannot render them, and the same as components."""
+    try:
+        rendered = [_rendered(entry, templates) for entry in entries]
+        return rendered, [_components_model.parse(entry) for entry in rendered]
+    except (_components_model.ComponentError, KeyError, TypeError, AttributeError) as error:
+        raise DefinitionError(f"The components of this task are not valid: {error}") from error
+
+
+def differing_files(
+    entries: Iterable[Mapping[str, Any]], observed: Mapping[str, Any], templates: _templates.Templates
+) -> dict[str, str | None]:
+    """The wanted digest of each file without a component whose content is not the observed one. None if it has to be absent."""
+    contents = {entry["path"]: _with_text(entry, "template", "content", templates).get("content") for entry in entries}
+    wanted = {path: None if text is None else hashlib.sha256(text.encode()).hexdigest() for path, text in contents.items()}
+    return {path: digest for path, digest in wanted.items() if digest != (observed.get(path) or {}).get("digest")}
+
+
+def _rendered(entry: Mapping[str, Any], templates: _templates.Templates) -> dict[str, Any]:
+    component = _with_text(entry, "unit_template", "unit", templates)
+    if entry.get("files"):
+        component["files"] = [_with_text(file, "template", "content", templates) for file in entry["files"]]
+    return component
+
+
+def _with_text(entry: Mapping[str, Any], template: str, text: str, templates: _templates.Templates) -> dict[str, Any]:
+    name = entry.get(template)
+    if name is None:
+        return dict(entry)
+    if entry.get(text) is not None:
+        raise _components_model.ComponentError(f"{entry.get('name') or entry.get('path')} has both '{text}' and '{template}'.")
+    rest = {key: value for key, value in entry.items() if key != template}
+    return {**rest, text: templates.text(name)}

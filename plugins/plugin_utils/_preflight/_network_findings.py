@@ -1,0 +1,175 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: judges from the observations whether the hosts can have the network that the inventory chooses."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import OWN_NETWORK, OWN_PROXY, POLICY_ENGINE
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts, show_name
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addresses import VIRTUAL
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import POLICY
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._system_checks import Finding
+
+LACKS = {
+    _abilities.NFTABLES: "run kube-proxy with nftables, because {}. Use another kernel, or set workers_kube_proxy_mode: iptables for this host",
+    _abilities.POLICIES: "enforce NetworkPolicies, because {}. Use another kernel. To do without them, set node_ignores_network_policy: true for this "
+    "host, or cluster_network_policy: none",
+}
+
+Topology = Mapping[str, Any]
+Observation = Mapping[str, Any]
+
+
+def _part(observation: Observation, name: str) -> Any:
+    return (observation.get("network") or {}).get(name) or {}
+
+
+def common_abilities(topology: Topology, observations: Mapping[str, Observation]) -> list[str]:
+    """What all kernels that were asked can do."""
+    answers: dict[str, set[str | None]] = {}
+    for name, one in observations.items():
+        for ability in topology["hosts"][name]["expects"]["abilities"]:
+            answers.setdefault(ability, set()).add(_part(one, "abilities").get(ability))
+    return sorted(ability for ability, reasons in answers.items() if reasons == {""})
+
+
+def findings(topology: Topology, observations: Mapping[str, Observation]) -> Iterator[tuple[str, Finding]]:
+    """All findings, each with its host."""
+    for name, one in observations.items():
+        host = topology["hosts"][name]
+        for finding in (*_kernel(host, one), *_proxy(host, one), *_engine(topology["network"], one), *_ipv6(host, one)):
+            yield name, finding
+    if topology["api"]["virtual_address"]:
+        yield from _virtual_address(topology, {name: observations[name] for name in topology["masters"] if name in observations})
+
+
+def _kernel(host: Mapping[str, Any], observation: Observation) -> Iterator[Finding]:
+    for ability, needed in host["expects"]["abilities"].items():
+        if needed and (reason := _part(observation, "abilities").get(ability)):
+            yield Finding(f"Its kernel cannot {LACKS[ability].format(one_line(reason))}.", stops=True)
+
+
+def _proxy(host: Mapping[str, Any], observation: Observation) -> Iterator[Finding]:
+    if OWN_PROXY in host["kinds"] and "kube-proxy" in observation["components"]:
+        yield Finding(
+            "It runs kube-proxy, and open connections to Services depend on its rules. Restore cluster_kube_proxy: true, or build another cluster "
+            "and move your workloads there.",
+            stops=True,
+        )
+
+
+def _engine(network: Mapping[str, Any], observation: Observation) -> Iterator[Finding]:
+    if POLICY_ENGINE in observation["components"] and network["policy"] == "auto" and POLICY not in network["node_kinds"]:
+        yield Finding(
+            "It enforces NetworkPolicies, but neither the inventory nor scale.json says so. Set cluster_network_policy to enforce, or to none.",
+            stops=True,
+        )
+
+
+def _interface(host: Mapping[str, Any], observation: Observation) -> str:
+    return str(observation["system"]["addresses"].get(host["address"], "")).partition(":")[0]
+
+
+def _ipv6(host: Mapping[str, Any], observation: Observation) -> Iterator[Finding]:
+    if "node" not in host["kinds"] or not (found := _part(observation, "ipv6")):
+        return
+    wanted, is_new = host["address_ipv6"], "kubelet" not in observation["components"]
+    if wanted not in found["addresses"]:
+        has = (
+            one_line(", ".join(one for one, interface in found["addresses"].items() if not VIRTUAL.fullmatch(interface)))
+            or "no global IPv6 address"
+        )
+        yield Finding(
+            f"None of its interfaces has its node_address_ipv6 {wanted}. It has {has}. Correct the variable, or add the address.",
+            stops=True,
+        )
+    elif OWN_NETWORK not in host["kinds"] and _interface(host, observation) not in ("", found["addresses"][wanted]):
+        yield Finding(
+            f"The pod network needs {host['address']} and {wanted} on the same interface. Choose another node_address_ipv6.", stops=True
+        )
+    for name in map(show_name, found["advertised"]):
+        yield Finding(
+            f"It would lose the IPv6 routes of {name}, because a kernel that forwards packets ignores router advertisements. Set "
+            f"net.ipv6.conf.{name}.accept_ra = 2 in its network configuration, or give it a static route.",
+            stops=is_new,
+        )
+
+
+def _virtual_address(topology: Topology, masters: Mapping[str, Observation]) -> Iterator[tuple[str, Finding]]:
+    address = topology["api"]["virtual_address"]
+    answers = {name: found for name, one in masters.items() if (found := _part(one, "virtual_address"))}
+    is_ours = any(found["managed"] for found in answers.values())
+    absent = set(topology["masters"]) - masters.keys()
+    for name, found in answers.items():
+        interface = _interface(topology["hosts"][name], masters[name])
+        if interface and (interface not in found["links"] or not re.fullmatch(r"[\w.-]+", interface)):
+            text = (
+                f"cluster_api_virtual_address {address} is not on the Ethernet link of its interface {show_name(interface)}. Choose a free address in "
+                "a network that all masters share. If there is none, set cluster_api_endpoint to an external load balancer instead."
+            )
+        elif not found["managed"] and address in masters[name]["system"]["addresses"]:
+            text = f"cluster_api_virtual_address {address} is in use: another program has put it on this host. Stop that, or choose a free address."
+        elif found["owner"] and not is_ours:
+            limit = f" If that is {show_hosts(absent)}, add it to the run." if absent else ""
+            text = (
+                f"cluster_api_virtual_address {address} is in use by the machine {one_line(found['owner'])}. Choose a free address.{limit}"
+            )
+        else:
+            continue
+        yield name, Finding(text, stops=True)
+
+
+def policies(observation: Observation) -> list[str]:
+    """The NetworkPolicies that a master has listed."""
+    return [one_line(name) for name in _part(observation, "policies")]
+
+
+def unenforced(topology: Topology, names: Sequence[str]) -> str:
+    """Says which of these NetworkPolicies have no effect; empty if all have. A CNI of the user may enforce them."""
+    ignoring = [name for name in topology["nodes"] if POLICY not in topology["hosts"][name]["kinds"]] if names else []
+    network = topology["network"]
+    has_engine = POLICY in network["node_kinds"]
+    if not ignoring or (not has_engine and (network["is_own"] or network["policy"] == "external")):
+        return ""
+    where = f" on {show_hosts(ignoring)}, because of node_ignores_network_policy" if has_engine else ""
+    return f"nothing enforces the NetworkPolicies {', '.join(names[:3])}{f' and {len(names) - 3} more' if names[3:] else ''}{where}"
+
+
+def policy_notes(topology: Topology, observations: Mapping[str, Observation]) -> tuple[list[str], list[str]]:
+    """Warnings about NetworkPolicies, and other lines about what this run does with them."""
+    names = sorted({policy for name in topology["masters"] for policy in policies(observations.get(name, {}))})
+    problem = unenforced(topology, names)
+    warnings = [f"{problem[0].upper()}{problem[1:]}. See docs/howto/network-policies.md."] if problem else []
+    beginning = [
+        name
+        for name, one in observations.items()
+        if POLICY in topology["hosts"][name]["kinds"] and "kubelet" in one["components"] and POLICY_ENGINE not in one["components"]
+    ]
+    return warnings, _beginning(topology, observations, hosts=beginning, names=names) if beginning else _default(topology, observations)
+
+
+def _beginning(topology: Topology, observations: Mapping[str, Observation], *, hosts: Sequence[str], names: Sequence[str]) -> list[str]:
+    start = f"NetworkPolicies begin to be enforced on {show_hosts(hosts)}"
+    if names:
+        return [f"{start}:", *(f"  {name}" for name in names)]
+    is_known = any(observations.get(name, {}).get("network", {}).get("policies") is not None for name in topology["masters"])
+    return [f"{start}. {'The cluster has none.' if is_known else 'No master of this run could list them: kubectl get networkpolicies -A'}"]
+
+
+def _default(topology: Topology, observations: Mapping[str, Observation]) -> list[str]:
+    """Why a new cluster does not enforce them."""
+    if not topology["is_new"] or topology["network"]["is_own"] or POLICY in topology["network"]["node_kinds"]:
+        return []
+    answers = {name: _part(one, "abilities").get(_abilities.POLICIES, "") for name, one in observations.items()}
+    reasons = {name: one_line(reason or "its configuration cannot be read") for name, reason in answers.items() if reason != ""}
+    return (
+        [f"This cluster will not enforce NetworkPolicies, because of the kernel of {show_hosts(reasons)}: {min(reasons.values())}."]
+        if reasons
+        else []
+    )

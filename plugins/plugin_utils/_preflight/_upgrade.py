@@ -1,0 +1,267 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: checks whether a cluster may be upgraded, or downgraded, from the running versions to the wanted ones.
+
+The rules are those of Kubernetes' version skew policy and of etcd's upgrade guides.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Mapping, Sequence
+from typing import Any, Optional
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._version import Version
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import SERVING
+
+PACKAGES = _component_table.package_of_component()
+"""The package of each component whose version is compared."""
+
+KUBERNETES = tuple(name for name, package in PACKAGES.items() if package == "kubernetes")
+"""Components that have the version of Kubernetes."""
+
+# A node is not ready if one of these does not run.
+NODE = (*_component_table.of_role("container_runtime"), *_component_table.of_pod_network(), "kubelet")
+
+MEMBERS = tuple(_component_table.of_role("etcd"))
+
+PROGRAM = re.compile(r"/(?P<version>[^/]+)/[^/]+$")
+
+
+def running_versions(observation: Mapping[str, Any]) -> dict[str, str]:
+    """Version of each component of a host, read from the path of its program."""
+    versions = {}
+    for name, component in (observation.get("components") or {}).items():
+        match = PROGRAM.search((component.get("unit") or {}).get("program", ""))
+        if match and _version.PATTERN.fullmatch(match["version"]):
+            versions[name] = match["version"]
+    return versions
+
+
+def _wanted(*, kubernetes: str, etcd: str) -> dict[str, str]:
+    """The wanted version of each component."""
+    return {**dict.fromkeys(KUBERNETES, kubernetes), **dict.fromkeys(MEMBERS, etcd)}
+
+
+def differs(running: Mapping[str, str], versions: Mapping[str, str]) -> bool:
+    """Whether a host runs a component in another version than the wanted one. Packages without a wanted version are ignored."""
+    return any(versions.get(PACKAGES.get(name, ""), version) != version for name, version in running.items())
+
+
+def other_minors(running: Mapping[str, Mapping[str, str]], *, kubernetes: str, etcd: str) -> list[str]:
+    """Components that run in another minor version than the wanted one: a sentence each, with the hosts."""
+    wanted = _wanted(kubernetes=kubernetes, etcd=etcd)
+    found: dict[str, list[str]] = {}
+    for host, versions in sorted(running.items()):
+        for name, version in versions.items():
+            if name in wanted and _version.parse(version).minor_version != _version.parse(wanted[name]).minor_version:
+                found.setdefault(f"{name} {version} runs, {wanted[name]} is wanted", []).append(host)
+    return [f"{what} (on {show_hosts(hosts)})." for what, hosts in sorted(found.items())]
+
+
+def errors(problems: Sequence[str], minor_changes: Sequence[str], *, kubernetes: str, etcd: str) -> list[str]:
+    """The error message of a refused run, in lines; empty if there is no error.
+
+    Args:
+        problems: reasons to refuse the run, a sentence each.
+        minor_changes: changes of a minor version, a sentence each, if this playbook does not allow any. Only the playbook upgrade does: it checks the whole
+            cluster, saves a snapshot and drains nodes.
+        kubernetes: the wanted version of Kubernetes.
+        etcd: the wanted version of etcd.
+    """
+    reasons = [f"The versions cannot change to Kubernetes {kubernetes} and etcd {etcd}:", *problems] if problems else []
+    minor_lines = [
+        "The inventory wants another minor version than the running one. Run the playbook upgrade, or set cluster_version and cluster_versions to the "
+        "running versions.",
+        *minor_changes,
+    ]
+    return [*reasons, *(minor_lines if minor_changes else [])]
+
+
+def all_running_versions(
+    running: Mapping[str, Mapping[str, str]], *, cluster: Mapping[str, Any], etcd: Mapping[str, Any]
+) -> dict[str, dict[str, str]]:
+    """Running versions on each host. For hosts outside of this run they come from the Kubernetes API and etcd.
+
+    Args:
+        running: for each host of the run, the version of each component on it.
+        cluster: the result of the module cluster_info; empty if it did not run.
+        etcd: the result of the module etcd_info; empty if it did not run.
+    """
+    reported = [(name, "kube-apiserver", server["version"]) for name, server in (cluster.get("servers") or {}).items()]
+    reported += [(node["name"], "kubelet", node["version"]) for node in cluster.get("nodes") or []]
+    reported += [(member["name"], "etcd", member["version"]) for member in etcd.get("members") or []]
+    found = {host: dict(versions) for host, versions in running.items()}
+    for host, component, version in reported:
+        text = str(version or "").lstrip("v")
+        if host and _version.PATTERN.fullmatch(text):
+            found.setdefault(str(host), {}).setdefault(component, text)
+    return found
+
+
+def problems(running: Mapping[str, Mapping[str, str]], *, kubernetes: str, etcd: str, absent: Collection[str] = ()) -> list[str]:
+    """Rules for version changes that this change would break: a sentence each, with the hosts.
+
+    Args:
+        running: for each host, the version of each component on it.
+        kubernetes: the wanted version of Kubernetes.
+        etcd: the wanted version of etcd.
+        absent: hosts among them that are not part of the run, and so are not changed.
+    """
+    target = _version.parse(kubernetes)
+    found: dict[str, list[str]] = {}
+    for host, versions in sorted(running.items()):
+        parsed = {name: _version.parse(version) for name, version in versions.items()}
+        for reason in filter(None, _broken_rules(parsed, target=target, etcd=_version.parse(etcd))):
+            found.setdefault(reason, []).append(host)
+    servers = {host: _version.parse(versions["kube-apiserver"]) for host, versions in running.items() if "kube-apiserver" in versions}
+    mixed = _version.api_servers_problem([*servers.values(), target])
+    if mixed and not found:
+        found[mixed] = sorted(servers)
+    older = sorted(host for host, version in servers.items() if host in absent and target.minors_ahead_of(version) > 0)
+    if older and any("kubelet" in versions for host, versions in running.items() if host not in absent):
+        found[f"kubelets {kubernetes} would be newer than API servers that this run leaves out: upgrade all masters first"] = older
+    return [f"{reason} (on {show_hosts(hosts)})." for reason, hosts in found.items()]
+
+
+def _broken_rules(versions: Mapping[str, Version], *, target: Version, etcd: Version) -> list[str]:
+    reasons = []
+    if "kube-apiserver" in versions:
+        reasons.append(_version.upgrade_problem(current=versions["kube-apiserver"], target=target))
+    if "kubelet" in versions:
+        reasons.append(_version.kubelet_problem(kubelet=versions["kubelet"], api_servers=[target]))
+        if "kube-proxy" in versions:
+            reasons.append(_version.proxy_problem(proxy=versions["kube-proxy"], kubelet=versions["kubelet"], api_servers=[target]))
+    reasons += [
+        _version.controller_problem(name, version=versions[name], api_servers=[target])
+        for name in _cluster_state.CONTROLLERS
+        # A component that is newer than the target is downgraded together with its API server.
+        if name in versions and target.minors_ahead_of(versions[name]) > 1
+    ]
+    if "etcd" in versions:
+        reasons.append(_version.etcd_upgrade_problem(current=versions["etcd"], target=etcd))
+    return list(dict.fromkeys(reasons))
+
+
+def health_problems(
+    *, cluster: Mapping[str, Any], etcd: Mapping[str, Any], observations: Mapping[str, Mapping[str, Any]], upgrades: bool
+) -> list[str]:
+    """Health problems that prevent a version change because the run itself does not repair them: a sentence each.
+
+    The run does repair what an interrupted run left behind: components that are stopped, or still have to be restarted.
+
+    Args:
+        cluster: the result of the module cluster_info; empty if it did not run.
+        etcd: the result of the module etcd_info; empty if it did not run.
+        observations: the observation of each host of the run.
+        upgrades: whether the version of Kubernetes or etcd changes. If only the container runtime or network changes and no node of the run is ready, the nodes
+            may be changed: no ready node is put at risk, and the new version may repair them.
+    """
+    found = []
+    not_ready = {name: server["cause"] for name, server in (cluster.get("servers") or {}).items() if server["cause"]}
+    for name, cause in sorted(not_ready.items()):
+        if len(not_ready) > 1 or not any(_is_repaired(observations.get(name), one) for one in SERVING):
+            found.append(f"The API server of {name} is not ready: {cause}")
+    nodes = [node for node in cluster.get("nodes") or [] if node["name"] in observations]
+    nodes_must_be_ready = upgrades or any(node["ready"] for node in nodes)
+    for node in nodes:
+        name = node["name"]
+        repaired = any(_is_repaired(observations[name], component) for component in NODE)
+        if nodes_must_be_ready and not node["ready"] and not repaired:
+            # A run that changes the minor version needs all masters.
+            others = "" if "kube-apiserver" in observations[name]["components"] else f" Or leave it out with --limit 'all:!{name}'."
+            found.append(
+                f"The node {name} is not ready: {node['reason']}. Repair it first: run with --limit {name} if the inventory has the correction.{others}"
+            )
+    found += [
+        f"The member {member['name'] or member['id']} of etcd is not healthy: {member['cause']}"
+        for member in etcd.get("members") or []
+        if not member["healthy"] and not _is_repaired(observations.get(member["name"]), "etcd")
+    ]
+    found += [f"etcd has the alarm {alarm['alarm']} (member {alarm['member']})." for alarm in etcd.get("alarms") or []]
+    return found
+
+
+def downgrade_problems(running: Mapping[str, Mapping[str, str]], *, etcd: str, observations: Mapping[str, Mapping[str, Any]]) -> list[str]:
+    """Stopped members that prevent a downgrade of etcd by a minor version: a sentence each.
+
+    All members have to run while etcd converts their data to the older format. A member that is repaired later would get a program that cannot read its data.
+
+    Args:
+        running: for each host, the version of each component on it.
+        etcd: the wanted version of etcd.
+        observations: the observation of each host of the run.
+    """
+    target = _version.parse(etcd)
+    members = [versions[member] for versions in running.values() for member in MEMBERS if member in versions]
+    newer = [version for version in members if _version.parse(version).minors_ahead_of(target) > 0]
+    stopped = [(member, name) for name, one in sorted(observations.items()) for member in MEMBERS if _is_stopped(one, member)]
+    advice = f"and etcd can be downgraded to {target.minor_version} only while all members run. Run the playbook site first, with etcd {max(newer, default='')}"
+    return [f"The member of {member} on {name} does not run, {advice}." for member, name in stopped if newer]
+
+
+def repairs_api(cluster: Mapping[str, Any], observations: Mapping[str, Mapping[str, Any]], *, wants_events: bool) -> bool:
+    """Whether no API server is ready, and the run starts or gives up the etcd for Events, which they all need."""
+    members = [one for one in observations.values() if _component(one, "etcd-events")]
+    is_down = all(server["cause"] for server in (cluster.get("servers") or {}).values())
+    return is_down and any(not wants_events or _is_stopped(one, "etcd-events") for one in members)
+
+
+def _is_repaired(observation: Optional[Mapping[str, Any]], component: str) -> bool:
+    """Whether this run will start the component, or finish a restart that was interrupted."""
+    return _is_stopped(observation, component) or bool(_component(observation, component).get("replaced"))
+
+
+def _is_stopped(observation: Optional[Mapping[str, Any]], component: str) -> bool:
+    """Whether a component is installed on a host, but does not run."""
+    installed = _component(observation, component)
+    return bool(installed) and (installed.get("unit") or {}).get("active") != "active"
+
+
+def _component(observation: Optional[Mapping[str, Any]], component: str) -> Mapping[str, Any]:
+    return ((observation or {}).get("components") or {}).get(component) or {}
+
+
+def warnings(
+    running: Mapping[str, Mapping[str, str]], *, kubernetes: str, etcd: str, cluster: Mapping[str, Any], hosts: Collection[str]
+) -> list[str]:
+    """Warnings that do not prevent the version change: a sentence each.
+
+    Args:
+        running: for each host, the version of each component on it.
+        kubernetes: the wanted version of Kubernetes.
+        etcd: the wanted version of etcd.
+        cluster: the result of the module cluster_info; empty if it did not run.
+        hosts: hosts of the run.
+    """
+    found = []
+    target, etcd_target = _version.parse(kubernetes), _version.parse(etcd)
+    newest = _version.release(target).kubernetes
+    if target < _version.parse(newest):
+        found.append(f"Kubernetes {target} is older than {newest}, the default patch version of this collection.")
+    members = {_version.parse(versions["etcd"]) for versions in running.values() if "etcd" in versions}
+    found += sorted(filter(None, (_version.etcd_upgrade_advice(current=member, target=etcd_target) for member in members)))
+    for entry in cluster.get("deprecated") or []:
+        removed = entry["removed_release"]
+        removed_by_target = bool(removed) and _minor(removed) <= (target.major, target.minor)
+        status = (
+            f"which {target.minor_version} no longer has"
+            if removed_by_target
+            else f"which will be removed in {removed}"
+            if removed
+            else "which is deprecated"
+        )
+        found.append(f"Clients use the API {entry['api']}, {status}.")
+    found += [f"API requests fail while the webhook {webhook} does not answer." for webhook in cluster.get("webhooks") or []]
+    blocked = [entry for entry in cluster.get("blocked_pods") or [] if entry["node"] in hosts]
+    found += [f"Pod {entry['pod']} on {entry['node']} cannot be evicted now: {entry['cause']}." for entry in blocked]
+    return found + [f"Could not be checked: {line}" for line in cluster.get("unread") or []]
+
+
+def _minor(text: str) -> tuple[int, int]:
+    major, _dot, minor = text.partition(".")
+    return (int(major), int(minor)) if major.isdigit() and minor.isdigit() else (0, 0)

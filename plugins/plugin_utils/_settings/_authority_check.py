@@ -1,0 +1,28 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: checks before a run that its CAs and keys can be opened."""
+
+from __future__ import annotations
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _value_checks
+
+
+def store_of(settings: _value_checks.Settings, *, folder: str) -> _authority.AuthorityStore | None:
+    """The CAs of the cluster. None if a mistake in the inventory hides where they are."""
+    names = ("pki_directory", "pki_passphrase")
+    host = next(iter(settings.values), "")
+    own = settings.values.get(host, {})
+    if not folder or any(name in settings.given.get(host, ()) and name not in own for name in names):
+        return None
+    return _authority.AuthorityStore(own.get("pki_directory") or f"{folder}/pki", own.get("pki_passphrase") or "")
+
+
+def problems(settings: _value_checks.Settings, *, folder: str) -> list[Problem]:
+    """CAs and keys that cannot be used, for example because the passphrase is wrong."""
+    if (store := store_of(settings, folder=folder)) is None:
+        return []
+    remedy = "Correct pki_passphrase or the file, or restore the folder from a backup"
+    return [Problem(place=store.directory, what=what.rstrip("."), remedy=remedy) for what in store.problems()]

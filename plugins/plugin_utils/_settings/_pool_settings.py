@@ -1,0 +1,108 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the variables of the machines of a pool. They are those of the group all, and the settings of the pool."""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network, _pool_checks, _variables
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _value_checks
+
+OF_MACHINES = re.compile(rf"(artifacts|container_runtime|load_balancer|log_shipper|node|workers|{'|'.join(_network.PLUGINS)})_\w+")
+
+NOT_FOR_POOLS = {
+    **dict.fromkeys(("node_labels", "node_zone", "node_region"), "Use labels of the pool"),
+    "node_taints": "Use taints of the pool",
+    "node_address": "Use network of the pool",
+    "node_address_ipv6": "Pools have no IPv6",
+    "node_ignores_network_policy": "Use an image whose kernel can enforce policies",
+    "node_metrics": "Run a DaemonSet for the metrics of its machines",
+    "node_firewall_networks": "Open the firewall in the image of its machines",
+    **{name: "Set it in group_vars/all.yml, for all nodes" for plugin in _network.PLUGINS.values() for name in plugin.common},
+    **dict.fromkeys(("workers_batch", "workers_drain", "workers_drain_timeout"), "Set it in group_vars/all.yml, for all nodes"),
+}
+
+
+def evaluator(templar: Any, task_vars: Mapping[str, Any], own: Mapping[str, Any]) -> _expressions.Evaluator:
+    """Evaluates expressions for a machine with these variables of its own. The implicit localhost has the variables of the group all."""
+    hostvars = task_vars["hostvars"]
+    common = _ansible.raw_variables(hostvars, "localhost")
+    extra = {name: common[name] for name in _ansible.extra_names(hostvars) if name in common}
+    return _expressions.Evaluator(templar, {**common, "hostvars": hostvars, **own, **extra})
+
+
+def of_pools(templar: Any, task_vars: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
+    """The settings of each pool."""
+    given = _expressions.Evaluator(templar, task_vars).for_roles(_pool_checks.VARIABLE)
+    return _pool_checks.settings(plain(given))
+
+
+def problems(
+    inventory: Inventory,
+    *,
+    templar: Any,
+    task_vars: Mapping[str, Any],
+    folder: str,
+    check: Callable[[_value_checks.Settings], Iterator[Problem]],
+) -> Iterator[Problem]:
+    """The errors in the variables of each pool. C(check) finds those that a host with them would have."""
+    known = _expressions.known()
+    for pool, settings in _pool_checks.settings(inventory.setting(_pool_checks.VARIABLE)).items():
+        if wrong := list(_misplaced(settings)):
+            yield from (_pool_checks.problem(pool, *found) for found in wrong)
+            continue
+        values, unknown = _values(evaluator(templar, task_vars, {**settings, "inventory_dir": folder, "inventory_hostname": pool}))
+        checked = _variables.check({pool: values}, known=known)
+        own = checked.values[pool]
+        found = [*checked.problems, *check(_value_checks.Settings(values=checked.values, given={pool: set(values)}, known=known))]
+        yield from (dataclasses.replace(one, hosts=(), place=f"pool {pool}") for one in found)
+        for name, reason in unknown.items():
+            yield _pool_checks.problem(
+                pool, f"{name} cannot be computed for its machines: {reason}", "Give it a value in settings of the pool"
+            )
+        if own.get("artifacts_source") == "directory" and not str(own.get("artifacts_mirror", "")).startswith(("http://", "https://")):
+            what = "artifacts_source is directory, but its machines download their programs themselves"
+            yield _pool_checks.problem(pool, what, "Serve artifacts_directory by HTTP, and set artifacts_mirror to its URL")
+        if own.get("node_logs") and not own.get("log_shipper_endpoint"):
+            yield _pool_checks.problem(pool, "node_logs is true, but log_shipper_endpoint is empty", "Set log_shipper_endpoint")
+
+
+def _misplaced(settings: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+    known = _expressions.known()
+    for name in settings:
+        if name not in known.specs:
+            meant = _variables.unknown(name, known=known)
+            yield (
+                f"settings has {show(name)}, which is no variable of quorate.kubernetes",
+                meant.remedy.partition(" If it")[0] if meant else "",
+            )
+        elif name in NOT_FOR_POOLS or not OF_MACHINES.fullmatch(name):
+            yield f"settings has {name}, which would have no effect there", NOT_FOR_POOLS.get(name, "Set it in group_vars/all.yml")
+
+
+def given_names(machine: _expressions.Evaluator) -> list[str]:
+    """The variables of the roles of a worker that are set for a machine."""
+    specs = _expressions.known().specs
+    return [name for name in machine.given() if name in specs and OF_MACHINES.fullmatch(name) and name not in NOT_FOR_POOLS]
+
+
+def _values(machine: _expressions.Evaluator) -> tuple[dict[str, Any], dict[str, str]]:
+    """Their values, and why others cannot be computed."""
+    values, unknown = {}, {}
+    for name in given_names(machine):
+        try:
+            values[name] = machine.evaluate(machine.given()[name]).value
+        except _expressions.ExpressionError as error:
+            if not any(fact in str(error) for fact in ("cluster_topology", "host_observation")):
+                unknown[name] = str(error)
+    empty = {name for name, value in values.items() if value == _expressions.OMIT or _expressions.known().means_default(name, value)}
+    return {name: value for name, value in values.items() if name not in empty}, unknown

@@ -1,0 +1,247 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: reads the variables of all hosts that belong to the collection. Other variables are not evaluated."""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+from collections.abc import Collection, Iterator, Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _other_tools, _text_values, _variables
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _shadowing_facts, _value_checks
+
+CLUSTER_PREFIX = "cluster_"  # variables of this prefix have one value for the whole cluster
+CONNECTIONS = ("ansible_host", "ansible_ssh_host")
+
+# Facts that are collected later. A variable that needs one cannot be computed yet, which is no error.
+LATER_FACTS = ("cluster_topology", "host_observation")
+
+# Roles read these variables only from the topology.
+IN_TOPOLOGY = re.compile(r"cluster_\w+|node_(address|address_ipv6|ignores_network_policy|name|labels|taints|zone|region|metrics|logs)")
+
+# Playbooks set these for some of their tasks. A converted value would win over that.
+SET_BY_PLAYBOOKS = ("artifacts_state", "etcd_restore_path", "pki_renew_before_days", "upgrade_minor")
+
+# The filter bool, with which roles read truth values, knows these words.
+TRUTH_WORDS = ("true", "yes", "on", "1", "false", "no", "off", "0")
+
+
+@dataclasses.dataclass(frozen=True)
+class Read:
+    """What the variables of an inventory say.
+
+    Attributes:
+        inventory: the inventory with its valid variables.
+        settings: the same variables, and the names of all that each host sets.
+        converted: for each host, the variables that the roles must not read as the inventory has them.
+        of_other_tools: for each host, the settings that it has for other installers.
+        problems: the problems with all other variables.
+        warnings: what may be a mistake.
+    """
+
+    inventory: Inventory
+    settings: _value_checks.Settings
+    converted: Mapping[str, list[str]]
+    of_other_tools: Mapping[str, Mapping[str, Any]]
+    problems: list[Problem]
+    warnings: list[str]
+
+
+@dataclasses.dataclass
+class _Host:
+    """What was read of one host."""
+
+    values: dict[str, Any] = dataclasses.field(default_factory=dict)
+    given: set[str] = dataclasses.field(default_factory=set)
+    converted: list[str] = dataclasses.field(default_factory=list)
+    of_other_tools: dict[str, Any] = dataclasses.field(default_factory=dict)
+    problems: list[tuple[str, str]] = dataclasses.field(default_factory=list)
+    connection: str = ""
+
+
+class Reader:
+    """Reads the variables of hosts that belong to the collection."""
+
+    def __init__(self, *, templar: Any, task_vars: Mapping[str, Any], of_play: Collection[str], again: bool = False) -> None:
+        """Nothing is read yet.
+
+        Args:
+            templar: that of the task.
+            task_vars: the variables of the task.
+            of_play: the names of the variables that the play and the task define.
+            again: whether to ignore variables that no role declares. Earlier tasks of this run may have registered them.
+        """
+        self._known = _expressions.known()
+        self._templar = templar
+        self._task_vars = task_vars
+        self._hostvars = task_vars["hostvars"]
+        self._of_play = of_play
+        self._again = again
+        # Hosts share the values of their groups. Each is kept with its result, so that its ID is not used again.
+        self._seen: dict[int, tuple[Any, str, _expressions.Value | None]] = {}
+
+    def read(self, groups: Mapping[str, list[str]], *, variables: Mapping[str, Mapping[str, Any]], folder: str) -> Read:
+        """Read the hosts of C(variables), which has what the inventory says about each. C(folder) is their C(inventory_dir)."""
+        below, above = self._play()
+        found = {}
+        for name, own in variables.items():
+            raw = {variable: value for variable, value in {**own, **above}.items() if variable != "inventory_dir"}
+            context = {**below, **raw, "hostvars": self._hostvars, **({"inventory_dir": folder} if folder else {})}
+            found[name] = self._host(name, raw, context=context)
+        checked = _variables.check({name: host.values for name, host in found.items()}, known=self._known)
+        defaults = {name: self._known.default(name) for name in self._known.specs}
+        problems = [Problem(what=what, remedy=remedy, hosts=(name,)) for name, host in found.items() for what, remedy in host.problems]
+        doubt = f"quorate.kubernetes has no variable {show_hosts(checked.doubtful)}. Correct the name, or add it to {_variables.FOREIGN}."
+        return Read(
+            inventory=Inventory(
+                groups=groups,
+                variables=checked.values,
+                connections={name: host.connection for name, host in found.items()},
+                defaults={name: value for name, value in defaults.items() if name.startswith(CLUSTER_PREFIX)},
+                host_defaults={name: value for name, value in defaults.items() if not name.startswith(CLUSTER_PREFIX)},
+            ),
+            settings=_value_checks.Settings(
+                values=checked.values, given={name: host.given for name, host in found.items()}, known=self._known
+            ),
+            converted={name: host.converted for name, host in found.items() if host.converted},
+            of_other_tools={name: host.of_other_tools for name, host in found.items()},
+            problems=[*problems, *checked.problems],
+            warnings=[doubt] if checked.doubtful else [],
+        )
+
+    def _play(self) -> tuple[dict[str, Any], dict[str, Any]]:
+        """What the task adds to the variables of all hosts: variables that the inventory wins over, and those that win over it."""
+        own = _ansible.raw_variables(self._hostvars, self._task_vars["inventory_hostname"])
+        below, above = {}, {}
+        for name, value in self._task_vars.items():
+            if name in self._of_play:
+                above[name] = value
+            elif not name.startswith(self._known.prefixes):
+                if name not in own and not name.startswith("ansible_"):
+                    below[name] = value
+            elif name not in self._known.specs:
+                above.update({} if name in own else {name: value})
+            elif not self._size_problem(value) and value != own.get(name, _expressions.role_defaults().get(name)):
+                # It is neither from the inventory nor from the defaults of our roles, so it is from a role of the user.
+                above[name] = value
+        return below, above
+
+    def _host(self, name: str, raw: Mapping[str, Any], *, context: Mapping[str, Any]) -> _Host:
+        host = _Host()
+        evaluator = _expressions.Evaluator(self._templar, context)
+        for variable, value in raw.items():
+            if variable in self._known.specs:
+                self._variable(host, variable, value, evaluator=evaluator, context=context)
+        # ceph-ansible has a network in a variable of this name.
+        if "/" in str(host.values.get("cluster_network")) and _variables.is_foreign(
+            "cluster_network", _variables.foreign_patterns(host.values, known=self._known)
+        ):
+            host.values.pop("cluster_network", None)
+            host.given.discard("cluster_network")
+        if connection := next((variable for variable in CONNECTIONS if raw.get(variable)), None):
+            try:
+                address = self._evaluate(raw[connection], evaluator).value
+                host.connection = "" if address in (None, _expressions.OMIT) else str(address)
+            except _expressions.ExpressionError as error:
+                host.problems += _not_computed(connection, str(error), expression=raw[connection], context=context)
+        if not self._again:
+            # Facts that shadow a variable were refused before. The others are no settings, whatever their names look like.
+            self._others(host, raw, evaluator=evaluator, facts=_shadowing_facts.injected(self._hostvars, name))
+        return host
+
+    def _others(self, host: _Host, raw: Mapping[str, Any], *, evaluator: _expressions.Evaluator, facts: Collection[str]) -> None:
+        foreign = _variables.foreign_patterns(host.values, known=self._known)
+        for variable, value in raw.items():
+            is_result = isinstance(value, Mapping) and "changed" in value
+            if variable in self._known.specs or variable in facts or variable.startswith("ansible_") or is_result:
+                continue
+            if not _other_tools.is_setting(variable, groups=raw.get("group_names", ())):
+                host.values[variable] = None  # keep the name, because it can be a misspelled variable of a role
+            elif not _variables.is_foreign(variable, foreign) and not self._size_problem(value):
+                try:
+                    host.of_other_tools[variable] = self._evaluate(value, evaluator).value
+                except _expressions.ExpressionError:
+                    host.of_other_tools[variable] = "(an expression)"
+
+    def _variable(self, host: _Host, name: str, raw: Any, *, evaluator: _expressions.Evaluator, context: Mapping[str, Any]) -> None:
+        host.given.add(name)
+        if reason := self._size_problem(raw):
+            host.problems.append((f"{name} {reason}", "Look for a mistake in its indentation or its aliases. See docs/howto/inventory.md"))
+            return
+        try:
+            result = self._evaluate(raw, evaluator)
+        except _expressions.ExpressionError as error:
+            host.problems += _not_computed(name, str(error), expression=raw, context=context)
+            return
+        empty = result.value == _expressions.OMIT or self._known.means_default(name, result.value)
+        if empty:
+            host.given.remove(name)
+        else:
+            host.values[name] = result.value
+        kind = self._known.specs[name].get("type")
+        text = isinstance(result.value, str) and kind in ("list", "dict", "bool")
+        if IN_TOPOLOGY.fullmatch(name) or not (empty or text or result.differs):
+            return
+        if name not in SET_BY_PLAYBOOKS and name not in _ansible.extra_names(self._hostvars):
+            host.converted.append(name)
+        elif not self._roles_convert(name, result):
+            host.problems.append(_not_converted(name, empty=empty, differs=result.differs))
+
+    def _roles_convert(self, name: str, result: _expressions.Value) -> bool:
+        """Whether the roles read a value correctly that cannot be replaced for them. They parse lists and mappings with filters."""
+        kind = self._known.specs[name].get("type")
+        if result.differs or result.value == _expressions.OMIT:
+            return False
+        if self._known.means_default(name, result.value):
+            return kind in ("list", "dict") and self._known.default(name) in ([], {})
+        return kind != "bool" or result.value.lower() in TRUTH_WORDS
+
+    def _size_problem(self, value: Any) -> str:
+        return self._look_at(value)[1]
+
+    def _evaluate(self, value: Any, evaluator: _expressions.Evaluator) -> _expressions.Value:
+        return self._look_at(value)[2] or evaluator.evaluate(value)
+
+    def _look_at(self, value: Any) -> tuple[Any, str, _expressions.Value | None]:
+        """The value, why it is too large, and its result if it has no expression."""
+        if id(value) not in self._seen:
+            reason = _text_values.size_problem(value)
+            self._seen[id(value)] = (
+                value,
+                reason,
+                None if reason or not _expressions.is_plain(value) else _expressions.Value(plain(value)),
+            )
+        return self._seen[id(value)]
+
+
+def _not_computed(name: str, reason: str, *, expression: Any, context: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+    if any(fact in reason for fact in LATER_FACTS):
+        if IN_TOPOLOGY.fullmatch(name):
+            yield f"{name} cannot be computed, because it is needed before {' and '.join(LATER_FACTS)} exist", "Use other variables in it"
+    elif any(word == "ansible_facts" or word not in context for word in re.findall(r"\bansible_\w+", f"{reason} {_text(expression)}")):
+        derived = (
+            "Leave node_address out, and the run derives the address. Or write it out" if name == "node_address" else "Write the value out"
+        )
+        yield f"{name} cannot be computed, because it uses a fact, and the playbooks gather no facts: {reason}", derived
+    else:
+        yield f"{name} cannot be computed: {reason}", f"Correct the expression in {name}, or define what it uses"
+
+
+def _text(expression: Any) -> str:
+    return expression if isinstance(expression, str) else ""
+
+
+def _not_converted(name: str, *, empty: bool, differs: bool) -> tuple[str, str]:
+    why = "playbooks set it too" if name in SET_BY_PLAYBOOKS else "Ansible lets nothing replace an extra variable (-e)"
+    if empty:
+        return f"{name} is empty, but cannot get its default, because {why}", f"Leave {name} out"
+    if differs:
+        return f"{name} uses omit or the default of a role, but cannot be computed for the roles, because {why}", "Write the value out"
+    return f"{name} is a text that roles would misread, and cannot be converted, because {why}", "Write true or false"

@@ -1,0 +1,154 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: finds settings that match their declaration, but would make a run fail later."""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import re
+from collections.abc import Callable, Collection, Iterator, Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan as _artifacts_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _container_runtime
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variables import Declared
+
+TEMPLATE = "_template"
+UNIT_TEMPLATES = "node_unit_templates"
+HOOKS = "cluster_hooks"
+ARTIFACTS = ("artifacts_source", "artifacts_mirror", "artifacts_directory", "artifacts_delivery")
+RESOURCE = re.compile(r"[a-z][a-z0-9]*(\.[a-z0-9.-]+)?|\*\.([a-z0-9.-]+|\*)?")  # RESOURCE, RESOURCE.GROUP, *.GROUP, *. and *.*
+ENCRYPTION_FLAG = "encryption-provider-config"
+RUNTIME = ("container_runtime_name", "container_runtime_registries", "container_runtime_proxy", "container_runtime_classes")
+IMAGE_IMPORTS = "container_runtime_images_unit_template"
+
+
+@dataclasses.dataclass(frozen=True)
+class Settings:
+    """The variables of all hosts.
+
+    Attributes:
+        values: for each host, its checked variables.
+        given: for each host, the names of all variables that it sets. If a name has no value, it is invalid or can be computed only later.
+        known: the variables that the roles declare.
+    """
+
+    values: Mapping[str, Mapping[str, Any]]
+    given: Mapping[str, Collection[str]]
+    known: Declared
+
+    def together(self, names: Collection[str]) -> Iterator[tuple[str, dict[str, Any]]]:
+        """Each host that sets at least one of these variables, with the values or defaults of all of them."""
+        for host, given in self.given.items():
+            own = self.values.get(host, {})
+            some = [name for name in names if name in given]
+            if some and all(name in own for name in some):
+                yield host, {name: own.get(name, self.known.default(name)) for name in names}
+
+
+def problems(
+    settings: Settings, *, pods: str, installs: bool, has_template: Callable[[str], bool], tasks_problem: Callable[[str], str]
+) -> Iterator[Problem]:
+    """Settings that would make the run fail later.
+
+    Args:
+        settings: the variables of all hosts.
+        pods: the network of pods.
+        installs: whether this run installs programs.
+        has_template: returns whether a template with this name exists.
+        tasks_problem: returns why a path is no tasks file; empty if it is one.
+    """
+    yield from _template_problems(settings, has_template)
+    yield from _hook_problems(settings, tasks_problem)
+    yield from _unit_problems(settings)
+    for plugin in _network.PLUGINS.values():
+        yield from plugin.value_problems(settings.together, pods=pods)
+    for host, values in settings.together(RUNTIME):
+        name, registries, proxy, classes = values.values()
+        found = _container_runtime.problems(
+            name, registries=registries, proxy=proxy, classes=classes, imports_archives=_imports_archives(settings, host)
+        )
+        yield from (Problem(what=what, remedy=remedy, hosts=(host,)) for what, remedy in found)
+    for host, values in settings.together(("masters_encrypted_resources",)):
+        what = _resources_problem(values["masters_encrypted_resources"])
+        if what:
+            yield Problem(what=what, remedy="Name resources, such as secrets or configmaps. Use *.* for all", hosts=(host,))
+    for host, values in settings.together(("masters_api_server_flags",)):
+        if not values["masters_api_server_flags"].get(ENCRYPTION_FLAG, True):
+            yield Problem(
+                what=f"masters_api_server_flags removes {ENCRYPTION_FLAG}, but without it API servers cannot read encrypted Secrets",
+                remedy="Keep the flag. To stop encrypting, set masters_encryption to false",
+                hosts=(host,),
+            )
+    for host, values in settings.together(ARTIFACTS):
+        source = {name.partition("_")[2]: value for name, value in values.items()}
+        directory = os.path.expanduser(os.path.expandvars(source["directory"]))
+        found = _artifacts_plan.source_problems(source, is_folder=not installs or os.path.isdir(directory))
+        yield from (Problem(what=what, remedy=remedy, hosts=(host,)) for what, remedy in found)
+
+
+def _imports_archives(settings: Settings, host: str) -> bool:
+    """Whether the unit of the collection imports the images of the cluster on this host. The default of artifacts_images depends on the source."""
+    own = settings.values[host]
+    images = own.get("artifacts_images", "archives" if own.get("artifacts_source") == "directory" else "registry")
+    return images == "archives" and IMAGE_IMPORTS not in own
+
+
+def _resources_problem(resources: list[str]) -> str:
+    """Why API servers would reject these resources. A running one would silently keep its old configuration."""
+    if not resources:
+        return "masters_encrypted_resources is empty, but API servers encrypt at least one resource"
+    wrong = [name for name in resources if not RESOURCE.fullmatch(name)]
+    if wrong:
+        return f"masters_encrypted_resources names {', '.join(map(show, wrong))}, which is no resource"
+    repeated = [name for index, name in enumerate(resources) if _including(name) & {*resources[:index], *resources[index + 1 :]}]
+    return f"masters_encrypted_resources includes {', '.join(map(show, repeated))} more than once" if repeated else ""
+
+
+def _including(resource: str) -> set[str]:
+    """All entries that include a resource."""
+    return {resource, f"*.{resource.partition('.')[2]}", "*.*"}
+
+
+def _unit_problems(settings: Settings) -> Iterator[Problem]:
+    known = [
+        name for one in _component_table.components() if not one.role for name in (one.name, *(f"{one.name}.{file}" for file in one.files))
+    ]
+    for host, values in settings.values.items():
+        unknown = [unit for unit in values.get(UNIT_TEMPLATES, {}) if unit not in known]
+        if unknown:
+            what = f"{UNIT_TEMPLATES} names {', '.join(map(show, unknown))}, but has an effect on {', '.join(known)} only"
+            yield Problem(
+                what=what, remedy="Correct the name. Units of a role have variables of their own, such as etcd_unit_template", hosts=(host,)
+            )
+
+
+def _hook_problems(settings: Settings, tasks_problem: Callable[[str], str]) -> Iterator[Problem]:
+    known: dict[str, str] = {}
+    for host, values in settings.values.items():
+        for name, path in values.get(HOOKS, {}).items():
+            if path and path not in known:
+                known[path] = tasks_problem(path)
+            if path and known[path]:
+                remedy = "Use the absolute path of a tasks file, such as one that starts with inventory_dir"
+                yield Problem(what=f"{HOOKS}.{name} is {show(path)}, but {known[path]}", remedy=remedy, hosts=(host,))
+
+
+def _template_problems(settings: Settings, has_template: Callable[[str], bool]) -> Iterator[Problem]:
+    there: dict[str, bool] = {}
+    for host, values in settings.values.items():
+        units = {f"{UNIT_TEMPLATES}.{unit}": path for unit, path in values.get(UNIT_TEMPLATES, {}).items()}
+        for name, value in {**{name: value for name, value in values.items() if name.endswith(TEMPLATE)}, **units}.items():
+            if value not in there:
+                there[value] = has_template(value)
+            if not there[value]:
+                yield Problem(
+                    what=f"{name} is {show(value)}, but there is no such template on the control node",
+                    remedy="Use the name of a template of the role, or the absolute path of your own, such as one that starts with inventory_dir",
+                    hosts=(host,),
+                )

@@ -1,0 +1,109 @@
+"""Which hosts API servers refuse, if the record and the masters differ."""
+
+from __future__ import annotations
+
+import time
+from pathlib import Path
+
+import pytest
+import yaml
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _denials
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _rotation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _inventory_records
+
+SETTINGS = _authority_apply.Settings(passphrase="", days=3650, key_type="ecdsa-p256")
+NOW = time.time()
+
+
+def line(begin: int, end: int) -> str:
+    """The line of w2, with times in days from now."""
+    return str(_expulsion.Expulsion("w2", _expulsion.stamp(NOW + begin * 86400), _expulsion.stamp(NOW + end * 86400)))
+
+
+def file(comment: str = "", host: str = "w2") -> str:
+    return f"# {comment}\n" * bool(comment) + yaml.safe_dump(_authorization.authorization([host], unreachable="/x"))
+
+
+@pytest.fixture
+def store(tmp_path: Path) -> _authority.AuthorityStore:
+    found = _authority.AuthorityStore(str(tmp_path / "pki"))
+    _authority_apply.AuthorityMaker(found, SETTINGS).carry_out()
+    return found
+
+
+def find(store: _authority.AuthorityStore, **files: str) -> _denials.Denials:
+    hostvars = {
+        name: {
+            "host_observation": {"run": "7", "contents": {_authorization.PATH: files.get(name)}},
+        }
+        for name in ("m1", "m2", "w1")
+    }
+    return _denials.find(
+        {
+            "cluster_topology": {"run": "7", "masters": ["m1", "m2"], "expelled": {}, "directory": str(Path(store.directory).parent)},
+            "hostvars": hostvars,
+        },
+        store,
+    )
+
+
+@pytest.mark.parametrize(
+    ("record", "files", "expected"),
+    [
+        pytest.param("", {"m2": file(line(-5, 360))}, [line(-5, 360)], id="no record, and a new master"),
+        pytest.param(line(-5, 360), {}, [line(-5, 360)], id="all masters are new"),
+        pytest.param(line(-5, 700), {"m1": file(line(-5, 360))}, [line(-5, 700)], id="extended in the record"),
+        pytest.param(line(-400, -35), {"m1": file(line(-5, 360))}, [line(-5, 360)], id="the record has an earlier expulsion"),
+        pytest.param("", {"m1": file(line(-400, -35))}, [], id="expired"),
+        pytest.param(line(-5, -5), {"m1": file(line(-5, 360))}, [], id="lifted in the record"),
+        pytest.param(line(-400, -35), {"m1": file()}, [], id="expired, on a master of an earlier version"),
+        pytest.param("", {"w1": file(line(-5, 360))}, [], id="a worker is not believed"),
+        pytest.param("", {"m1": file(host="{{ x }}")}, [], id="no plain name"),
+    ],
+)
+def test_denials(store: _authority.AuthorityStore, tmp_path: Path, record: str, files: dict[str, str], expected: list[str]) -> None:
+    if record:
+        (tmp_path / _expulsion.FILE).write_text(record, encoding="utf-8")
+    _inventory_records.forget_expulsions(folder=str(tmp_path))
+    assert list(find(store, **files).lines.values()) == expected
+
+
+def test_denial_without_times_is_recorded_until_the_ca_expires(store: _authority.AuthorityStore, tmp_path: Path) -> None:
+    record = tmp_path / _expulsion.FILE
+    record.write_text("# ours", encoding="utf-8")
+    assert find(store, m1=file()).record(apply=False)
+    assert record.read_text(encoding="utf-8") == "# ours"
+    assert find(store, m1=file()).record(apply=True)
+    assert record.read_text(encoding="utf-8").startswith("# ours\nw2 expelled at ")
+    [recorded] = _inventory_records.expulsions(str(tmp_path))
+    assert recorded.end > _expulsion.stamp(NOW + 3640 * 86400)
+    assert find(store, m1=file()).record(apply=True) == []
+    assert list(find(store).lines) == ["w2"]
+
+
+def test_deleted_line_lifts_a_denial_only_after_the_old_ca_is_dropped(store: _authority.AuthorityStore) -> None:
+    for stage in _rotation.STAGES:
+        assert list(find(store, m1=file(line(-5, 360))).lines) == ["w2"]
+        _rotation.Rotation(store, SETTINGS).carry_out(["kubernetes"], stage)
+    assert find(store, m1=file(line(-5, 360))).lines == {}
+    assert list(find(store, m1=file(line(1, 360))).lines) == ["w2"], "expelled after the rotation"
+
+
+def test_expelled_host_of_an_outdated_inventory_is_refused(store: _authority.AuthorityStore) -> None:
+    found = find(store, m1=file(line(-5, 360)))
+    found.refuse(["m1", "w1"])
+    with pytest.raises(_authority.AuthorityError, match=line(-5, 360)):
+        found.refuse(["m1", "w2"])
+
+
+def test_topology_without_a_folder_gets_no_record(
+    store: _authority.AuthorityStore, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    found = _denials.find({}, store, files=[file(line(-5, 360))])
+    found.record(apply=True)
+    assert list(found.lines) == ["w2"]
+    assert not (tmp_path / _expulsion.FILE).exists()

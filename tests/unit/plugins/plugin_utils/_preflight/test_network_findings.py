@@ -1,0 +1,68 @@
+"""What hosts lack for the chosen network."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _network_findings
+from tests import observations
+from tests.unit.plugins.plugin_utils._inventory.test_network_checks import DUAL
+from tests.unit.plugins.plugin_utils._inventory.test_topology import fact
+
+VIRTUAL = {"cluster_api_virtual_address": "192.0.2.5"}
+FREE = {"links": ["eth0"], "managed": False, "owner": ""}
+IPV6 = {"addresses": {"2001:db8::11": "eth0"}, "advertised": []}
+
+
+def observed(*addresses, **network):
+    return {"system": observations.system(*addresses or ["192.0.2.11"]), "components": {}, "network": network}
+
+
+@pytest.mark.parametrize(
+    ("settings", "observation", "words"),
+    [
+        ({}, observed(abilities={"policies": "it lacks X", "nftables": "it is old"}), ""),
+        ({"cluster_network_policy": "enforce"}, observed(abilities={"policies": None}), ""),
+        ({"cluster_network_policy": "enforce"}, observed(abilities={"policies": "it lacks X"}), "because it lacks X"),
+        ({"workers_kube_proxy_mode": "nftables"}, observed(abilities={"nftables": "it is old"}), "workers_kube_proxy_mode: iptables"),
+        ({}, {**observed(), "components": {"kube-network-policies": {}}}, "to enforce, or to none"),
+        ({"cluster_network_policy": "none"}, {**observed(), "components": {"kube-network-policies": {}}}, ""),
+        (DUAL, observed(ipv6=IPV6), ""),
+        (DUAL, observed(ipv6={**IPV6, "addresses": {}}), "no global IPv6 address"),
+        (DUAL, observed(ipv6={**IPV6, "addresses": {"2001:db8::11": "eth1"}}), "same interface"),
+        (DUAL, observed(ipv6={**IPV6, "advertised": ["eth0"]}), "net.ipv6.conf.eth0.accept_ra = 2"),
+        (VIRTUAL, observed(virtual_address=FREE), ""),
+        (VIRTUAL, observed(virtual_address={**FREE, "links": ["eth1"]}), "not on the Ethernet link"),
+        (VIRTUAL, observed(virtual_address={**FREE, "owner": "02:00:00:00:00:01"}), "If that is m2, m3"),
+        (VIRTUAL, observed("192.0.2.11", "192.0.2.5", virtual_address=FREE), "another program"),
+        (VIRTUAL, observed("192.0.2.11", "192.0.2.5", virtual_address={**FREE, "managed": True}), ""),
+    ],
+)
+def test_findings_about_a_master(settings, observation, words):
+    found = [(one.stops, words in one.text) for _name, one in _network_findings.findings(fact(**settings), {"m1": observation})]
+    assert found == ([(True, True)] if words else [])
+
+
+def test_new_master_may_find_the_address_on_another_one():
+    masters = {
+        "m1": observed(virtual_address={**FREE, "owner": "02:00:00:00:00:01"}),
+        "m2": observed("192.0.2.12", virtual_address={**FREE, "managed": True}),
+    }
+    assert list(_network_findings.findings(fact(**VIRTUAL), masters)) == []
+
+
+@pytest.mark.parametrize(
+    ("settings", "lister", "warns"),
+    [
+        ({}, "m1", True),
+        ({}, "w1", False),
+        ({"cluster_network_policy": "external"}, "m1", False),
+        ({"cluster_network": "none"}, "m1", False),
+        ({"cluster_network_policy": "enforce"}, "m1", False),
+        ({"cluster_network_policy": "enforce", "hosts": {"w1": {"node_ignores_network_policy": True}}}, "m1", True),
+    ],
+    ids=str,
+)
+def test_policies_without_effect_are_named(settings, lister, warns):
+    warnings, _notes = _network_findings.policy_notes(fact(**settings), {lister: observed(policies=["shop/deny"])})
+    assert ["shop/deny" in line for line in warnings] == [True] * warns

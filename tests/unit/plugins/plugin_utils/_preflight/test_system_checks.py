@@ -1,0 +1,109 @@
+"""What the preflight says about the operating system and other software of a host."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _system_checks
+from tests import observations
+
+ADDRESS = "192.0.2.1"
+KINDS = ["etcd", "master", "node", "containerd"]
+RUNNING = observations.built_as("m1", ADDRESS, components=("kubelet", "etcd", "containerd", "kube-apiserver", "flanneld"))
+
+
+def findings(system, *, observed=None, configured=False, kinds=tuple(KINDS), plugin="flannel", **expects):
+    host = {
+        "kinds": kinds,
+        "address": ADDRESS,
+        "requirements": {"firewall_configured": configured},
+        "expects": {**observations.EXPECTS, **expects},
+    }
+    empty = {"components": {}, "certificates": {}, "unmanaged_services": []}
+    observation = {**empty, **(observed or {}), "system": {**observations.system(ADDRESS), **system}}
+    return _system_checks.findings(host, observation, api={"port": 6443, "balanced": False}, plugin=_network.PLUGINS[plugin])
+
+
+def folder(path, **changes):
+    return {"folders": {path: {"real": path, "options": [], "broken": "", "closed": "", "unmounted": "", **changes}}}
+
+
+def cni(name, *types):
+    return {"cni": {"path": f"/etc/cni/net.d/{name}", "types": list(types)}}
+
+
+def listener(port, protocol="tcp"):
+    return {"listeners": [{"protocol": protocol, "address": "127.0.0.1", "port": port}]}
+
+
+LOCAL_RESOLVER = {"resolver": {"path": "/etc/resolv.conf", "loopback": "127.0.0.1"}}
+
+
+@pytest.mark.parametrize(
+    ("system", "cause"),
+    [
+        ({"addresses": {"10.0.0.7": "ens3"}}, "10.0.0.7 (ens3)"),
+        (LOCAL_RESOLVER, "name server 127.0.0.1"),
+        (cni("10-calico.conflist", "calico"), "10-calico.conflist"),
+        (cni("00-damaged.conf"), "00-damaged.conf"),
+        ({"unloadable_modules": {"br_netfilter": "absent"}}, "kernel-modules-extra"),
+        ({"unloadable_modules": {"vxlan": "forbidden"}}, "modprobe.d"),
+        ({"firewall": "ufw"}, "ufw"),
+        ({"firewall": "nftables"}, "nftables"),
+        (folder("/opt/quorate", options=["noexec"]), "noexec"),
+        (folder("/opt/quorate", options=["ro"]), "read-only"),
+        (folder("/etc/kubernetes", closed="/etc/kubernetes"), "o+x /etc/kubernetes"),
+        (folder("/data/etcd", closed="/data"), "o+x /data"),
+        (folder("/data/etcd", unmounted="/data"), "not mounted"),
+        (folder("/var/lib/etcd", broken="/var/lib/etcd"), "link to nothing"),
+        (folder("/var/lib/etcd", real="/home/etcd"), "hides"),
+    ],
+)
+def test_error_on_a_new_host_is_a_warning_on_a_running_one(system, cause):
+    [new], [running] = findings(system), findings(system, observed=RUNNING)
+    assert (cause in new.text, new.stops, running.text, running.stops) == (True, True, new.text, False)
+
+
+@pytest.mark.parametrize(
+    ("system", "arguments"),
+    [
+        ({}, {}),
+        (LOCAL_RESOLVER, {"own_resolver": True}),
+        (LOCAL_RESOLVER, {"kinds": ["etcd"]}),
+        (cni("00-multus.conf", "multus-shim"), {}),
+        (cni("87-podman.conflist", "bridge"), {}),
+        ({"firewall": "ufw"}, {"configured": True}),
+        ({"glibc": "2.34"}, {}),
+        ({"glibc": "2.31"}, {"kinds": ["node", "crio"]}),
+        (folder("/var/lib/etcd", options=["noexec"], real="/srv/homework"), {}),
+        (listener(6443), {"observed": RUNNING}),
+        (listener(2379), {"observed": {"unmanaged_services": ["etcd"]}}),
+        (listener(8472, "udp"), {"observed": {"components": {"flanneld": {"unit": {"active": "inactive", "process": False}}}}}),
+    ],
+)
+def test_ordinary_host(system, arguments):
+    assert findings(system, **arguments) == []
+
+
+def test_all_findings_come_at_once():
+    found = findings({**listener(6443), **LOCAL_RESOLVER, "glibc": "2.31", "firewall": "ufw"})
+    assert [one.stops for one in found] == [True] * 4
+
+
+def test_taken_port_stops_a_worker_that_becomes_a_master():
+    [found] = findings(listener(6443), observed=observations.built_as("w1", ADDRESS))
+    assert (found.stops, "port 6443 is in use" in found.text) == (True, True)
+
+
+def test_old_glibc_may_suit_another_build():
+    assert [one.stops for one in findings({"glibc": "2.31"}, own_programs=True)] == [False]
+
+
+def test_texts_of_a_host_cannot_control_the_terminal():
+    assert findings(cni("0\x1b[2J\n.conf"))[0].text.isprintable()
+
+
+def test_other_cni_is_a_problem_only_for_a_network_of_the_collection():
+    system = {"cni": {"path": "/etc/cni/net.d/05-cilium.conflist", "types": ["cilium-cni"]}}
+    assert [len(findings(system, plugin=plugin)) for plugin in ("flannel", "none")] == [1, 0]

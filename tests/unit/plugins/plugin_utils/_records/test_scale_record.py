@@ -1,0 +1,116 @@
+"""Which pod network a cluster gets if its inventory names none."""
+
+from __future__ import annotations
+
+from unittest import mock
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _scale_record
+from tests.unit.plugins.plugin_utils._inventory.test_topology import inventory
+
+
+@pytest.fixture
+def store(tmp_path):
+    return _authority.AuthorityStore(str(tmp_path / "pki"))
+
+
+def make_keys(store):
+    _authority_apply.AuthorityMaker(store, _authority_apply.Settings(passphrase="", days=30, key_type="ecdsa-p256")).carry_out()
+
+
+def topology(store, **settings):
+    found, problems = _scale_record.with_scale(inventory(**settings), store)
+    assert problems == []
+    return _topology.topology(found).as_fact()
+
+
+@pytest.mark.parametrize(
+    ("settings", "network"),
+    [
+        ({}, "10.244.0.0/14"),
+        ({"cluster_pod_network": "10.32.0.0/16"}, "10.32.0.0/16"),
+        ({"cluster_service_network": "10.245.0.0/16"}, "10.244.0.0/16"),
+        ({"hosts": {"w1": {"node_address": "10.247.0.9"}}}, "10.244.0.0/16"),
+    ],
+    ids=str,
+)
+def test_new_cluster_keeps_the_network_that_it_is_built_with(store, settings, network):
+    first = topology(store, **settings)
+    _scale_record.record(store, first, apply=True)
+    make_keys(store)
+    assert first["networks"]["pods"] == topology(store, **settings)["networks"]["pods"] == network
+
+
+def test_cluster_of_an_earlier_version_keeps_its_network_and_its_folder(store, tmp_path):
+    make_keys(store)
+    found = topology(store)
+    assert found["networks"]["pods"] == "10.244.0.0/16"
+    assert _scale_record.record(store, found, apply=True) == []
+    assert not (tmp_path / "pki/scale.json").exists()
+
+
+def test_read_only_folder_keeps_working(store):
+    make_keys(store)
+    with mock.patch.object(_local, "write_private", side_effect=_local.LocalError("Read-only file system")):
+        assert _scale_record.record(store, topology(store, cluster_size=2000), apply=True) == []
+
+
+OWN_OVERRIDES = {"masters_api_server_flags": {"etcd-servers-overrides": "/events#https://192.0.2.99:2379"}}
+
+
+@pytest.mark.parametrize(
+    ("is_new", "settings", "separate"),
+    [
+        (True, {"cluster_size": 200}, False),
+        (True, {"cluster_size": 201}, True),
+        (True, {"cluster_size": 201, "cluster_events_store": "shared"}, False),
+        (True, {"cluster_size": 201, **OWN_OVERRIDES}, False),
+        (False, {"cluster_size": 5000}, False),
+        (False, {"cluster_events_store": "separate"}, True),
+    ],
+    ids=str,
+)
+def test_only_a_new_cluster_gets_an_etcd_for_events_as_it_grows(store, is_new, settings, separate):
+    if is_new:
+        _scale_record.record(store, topology(store), apply=True)
+    make_keys(store)
+    found = topology(store, **settings)
+    members = [name for name, host in found["hosts"].items() if "etcd_events" in host["kinds"]]
+    assert members == list(found["etcd_events_urls"]) == (found["etcd"] if separate else [])
+
+
+def test_record_without_events_by_size_opens(store, tmp_path):
+    make_keys(store)
+    (tmp_path / "pki/scale.json").write_text('{"size": 2000, "without_pools": 100, "pod_network": "10.244.0.0/14"}')
+    found = topology(store)
+    assert (found["scale"]["size"], found["etcd_events_urls"]) == (2000, {})
+    assert _scale_record.record(store, found, apply=True) == []
+
+
+@pytest.mark.parametrize(
+    ("settings", "named"),
+    [
+        ({"cluster_events_store": "separate", **OWN_OVERRIDES}, "etcd-servers-overrides"),
+        ({"etcd_events_directory": "/var/lib/etcd/"}, "other etcd"),
+    ],
+    ids=str,
+)
+def test_etcd_for_events_that_cannot_work_is_refused(settings, named):
+    assert {named in problem.what for problem in _topology.problems(inventory(**settings))} == {True}
+
+
+@pytest.mark.parametrize(
+    ("is_new", "abilities"), [(True, []), (True, ["nftables"]), (True, ["nftables", "policies"]), (False, ["nftables", "policies"])]
+)
+def test_only_a_new_cluster_gets_what_its_kernels_can_do(store, is_new, abilities):
+    if not is_new:
+        make_keys(store)
+    found, _problems = _scale_record.with_scale(inventory(), store, abilities=abilities)
+    _scale_record.record(store, _topology.topology(found).as_fact(), apply=True)
+    make_keys(store)
+    later = topology(store)["scale"]
+    assert [name for name in ("local_etcd", "nftables", "policies") if later[name]] == (["local_etcd", *abilities] if is_new else [])

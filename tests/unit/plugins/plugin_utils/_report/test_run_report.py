@@ -1,0 +1,207 @@
+"""What a run prints about its stages, about long tasks, and at its end."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _run_report
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._run_report import Change, Failure, Started
+
+ETCD = "/playbooks/stages/etcd.yml"
+NODES = "/playbooks/stages/nodes.yml"
+HEAL = "/playbooks/heal.yml"
+DRAIN = [Started(task="Drain the node", host="w1", at=100.0), Started(task="Drain the node", host="w2", at=103.0)]
+OTHER = Started(task="Restart etcd", host="m1", at=90.0)
+MASTERS = ("m1", "m2", "m3")
+NEXT = "Next: remove the cause, then run the same command again."
+
+
+@pytest.mark.parametrize(
+    ("paths", "stages"),
+    [
+        pytest.param([], [], id="no plays"),
+        pytest.param([ETCD, ETCD, NODES], ["[1/2]", "[1/2]", "[2/2]"], id="one stage for a file of stages"),
+        pytest.param([HEAL, HEAL], ["[1/2]", "[2/2]"], id="one stage for each play of a playbook"),
+        pytest.param([NODES, ETCD, NODES], ["[1/3]", "[2/3]", "[3/3]"], id="never goes back"),
+    ],
+)
+def test_stages(paths: list[str], stages: list[str]) -> None:
+    assert [str(stage) for stage in _run_report.stages(paths)] == stages
+
+
+@pytest.mark.parametrize(
+    ("hosts", "done", "total", "line"),
+    [
+        pytest.param(MASTERS, 0, 3, "Restart: m1, m2, m3 (after 1 min 5 s)", id="all hosts together"),
+        pytest.param(["m2"], 1, 3, "Restart, 2 of 3: m2 (after 1 min 5 s)", id="one at a time"),
+        pytest.param(["w4", "w5"], 3, 9, "Restart, 4-5 of 9: w4, w5 (after 1 min 5 s)", id="batch"),
+        pytest.param(
+            [f"w{number}" for number in range(1, 10)], 0, 9, "Restart: w1, w2, w3, w4 and 5 more (after 1 min 5 s)", id="many hosts"
+        ),
+    ],
+)
+def test_start_of_a_play(hosts: Sequence[str], done: int, total: int, line: str) -> None:
+    assert _run_report.describe_start("Restart", hosts=hosts, done=done, total=total, seconds=65.2) == line
+
+
+@pytest.mark.parametrize(
+    ("running", "since", "now", "lines"),
+    [
+        pytest.param([], 100.0, 200.0, [], id="no running task"),
+        pytest.param(DRAIN, 110.0, 119.9, [], id="before the interval"),
+        pytest.param(DRAIN, 119.0, 121.0, ["Still running after 21 s on w1, w2: Drain the node"], id="one line for all hosts of a task"),
+        pytest.param(DRAIN, 121.0, 122.0, [], id="already reported"),
+        pytest.param(DRAIN, 139.0, 141.0, ["Still running after 41 s on w1, w2: Drain the node"], id="after another interval"),
+        pytest.param(
+            [*DRAIN, OTHER],
+            109.0,
+            121.0,
+            ["Still running after 21 s on w1, w2: Drain the node", "Still running after 31 s on m1: Restart etcd"],
+            id="two tasks",
+        ),
+        pytest.param(DRAIN, 50.0, 101.0, [], id="started recently"),
+    ],
+)
+def test_long_tasks(running: list[Started], since: float, now: float, lines: list[str]) -> None:
+    assert _run_report.long_tasks(running, since=since, now=now, interval=20.0) == lines
+
+
+@pytest.mark.parametrize(
+    ("result", "changes"),
+    [
+        pytest.param({"changed": True}, [Change("m1", "Apply it", "")], id="task"),
+        pytest.param(
+            {"actions": {"kubelet": "restart", "etcd": "update"}},
+            [Change("m1", "kubelet", "restarted"), Change("m1", "etcd", "changed")],
+            id="components",
+        ),
+        pytest.param({"actions": {}}, [Change("m1", "Apply it", "")], id="no component"),
+        pytest.param({"actions": {"run evil.sh": "start", "etcd": "harm"}}, [Change("m1", "Apply it", "")], id="invented by the host"),
+        pytest.param({"actions": ["etcd"]}, [Change("m1", "Apply it", "")], id="invalid"),
+    ],
+)
+def test_changes(result: Mapping[str, Any], changes: list[Change]) -> None:
+    assert _run_report.changes("m1", "Apply it", result) == changes
+
+
+@pytest.mark.parametrize(
+    ("result", "message"),
+    [
+        pytest.param({"msg": "no space"}, "no space", id="task"),
+        pytest.param(
+            {"msg": "All items", "results": [{"msg": "fine"}, {"msg": "no space", "failed": True}]}, "no space", id="first failed item"
+        ),
+        pytest.param({"censored": "hidden by no_log"}, "hidden by no_log", id="secret"),
+        pytest.param({"msg": "", "results": "none"}, "There is no message.", id="nothing"),
+    ],
+)
+def test_message(result: Mapping[str, Any], message: str) -> None:
+    assert _run_report.message(result) == message
+
+
+def changed(what: str, action: str = "", *, hosts: Sequence[str] = MASTERS) -> list[Change]:
+    return [Change(host, what, action) for host in hosts]
+
+
+@pytest.mark.parametrize(
+    ("done", "check", "lines"),
+    [
+        pytest.param([], False, ["Nothing had to be changed. The run took 1 min 5 s."], id="nothing"),
+        pytest.param([], True, ["Nothing would have to be changed. The check took 1 min 5 s."], id="nothing in check mode"),
+        pytest.param(
+            [
+                *changed("Install certificates"),
+                *changed("etcd", "restarted"),
+                *changed("kubelet", "started", hosts=["w1"]),
+                *changed("kube-apiserver", "restarted"),
+                *changed("kube-apiserver", "restarted"),
+            ],
+            False,
+            [
+                "The run took 1 min 5 s. Changes:",
+                "  etcd, kube-apiserver: restarted on m1, m2, m3",
+                "  kubelet: started on w1",
+                "  Install certificates (m1, m2, m3)",
+            ],
+            id="components first, by action and hosts",
+        ),
+        pytest.param(
+            changed("etcd", "restarted"),
+            True,
+            ["The check took 1 min 5 s and changed nothing. Planned changes:", "  etcd: would be restarted on m1, m2, m3"],
+            id="check mode",
+        ),
+        pytest.param(
+            [Change("m1", f"Task {number}", "") for number in range(20)],
+            False,
+            ["The run took 1 min 5 s. Changes:", *(f"  Task {number} (m1)" for number in range(8)), "  and 12 more, see above"],
+            id="ten lines at most",
+        ),
+    ],
+)
+def test_summary(done: list[Change], check: bool, lines: list[str]) -> None:
+    assert _run_report.summary(done, [], seconds=65.2, check=check) == lines
+
+
+@pytest.mark.parametrize(
+    ("done", "failures", "lines"),
+    [
+        pytest.param(
+            changed("etcd", "restarted", hosts=["m1"]),
+            [Failure("m2", "Restart etcd", "It did not become ready.\n\tlast line\x1b[2J\r\n"), Failure("m3", "Other", "Another")],
+            [
+                'The run failed after 2 s on m2, in the task "Restart etcd":',
+                "  It did not become ready.",
+                "          last line[2J",
+                "It also failed on m3.",
+                "Changes until then:",
+                "  etcd: restarted on m1",
+                NEXT,
+            ],
+            id="first message without control characters",
+        ),
+        pytest.param(
+            [],
+            [Failure("m2", "Check", "\n".join(map(str, range(30))))],
+            [
+                'The run failed after 2 s on m2, in the task "Check":',
+                *(f"  {number}" for number in range(10)),
+                "  (10 more lines, see above)",
+                *(f"  {number}" for number in range(20, 30)),
+                NEXT,
+            ],
+            id="long message",
+        ),
+    ],
+)
+def test_summary_of_a_failed_run(done: list[Change], failures: list[Failure], lines: list[str]) -> None:
+    assert _run_report.summary(done, failures, seconds=2.0, check=False) == lines
+
+
+@pytest.mark.parametrize(
+    ("seconds", "words"),
+    [
+        pytest.param(59.4, "59 s", id="seconds"),
+        pytest.param(59.6, "1 min 0 s", id="minutes"),
+        pytest.param(3725.0, "1 h 2 min", id="hours"),
+    ],
+)
+def test_duration(seconds: float, words: str) -> None:
+    assert _run_report.duration(seconds) == words
+
+
+@pytest.mark.parametrize(
+    ("action", "result", "command"),
+    [
+        ("rotation", {"ended": ["encryption"]}, "run the playbook backup"),
+        ("rotation", {"ended": []}, "run the same command again"),
+        ("restored_nodes", {}, "run the playbook site"),
+        ("components", {"ended": ["claimed by a host"]}, "run the same command again"),
+    ],
+)
+def test_command_that_has_done_its_work_is_not_repeated_after_a_failure(action: str, result: Mapping[str, Any], command: str) -> None:
+    then = _run_report.next_step(f"quorate.kubernetes.{action}", result)
+    assert f"then {command}" in _run_report.summary([], [Failure("m1", "Later", "failed")], seconds=1, check=False, then=then)[-1]
