@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: marks the modules that are steps of its playbooks."""
+"""Private to quorate.kubernetes: marks the plugins that are steps of its playbooks."""
 
 from __future__ import annotations
 
@@ -20,4 +20,10 @@ notes:
 options: {}
 notes:
   - B(This filter is internal.) It computes a value for a role of this collection, and is not meant for playbooks of your own.
+"""
+
+    LOOKUP = r"""
+options: {}
+notes:
+  - B(This lookup is internal.) It computes a value for a role of this collection, and is not meant for playbooks of your own.
 """

@@ -12,7 +12,7 @@ author: quorate.kubernetes contributors (@quorate)
 description:
   - Compares the nodes with their pools. In each pool, one node goes first, and the others follow in batches.
 extends_documentation_fragment:
-  - quorate.kubernetes._internal
+  - quorate.kubernetes._internal.filter
 positional: _input
 options:
   _input:

@@ -12,7 +12,7 @@ author: quorate.kubernetes contributors (@quorate)
 description:
   - The program is a part of the Python code of the collection. The role C(masters) installs it.
 extends_documentation_fragment:
-  - quorate.kubernetes._internal
+  - quorate.kubernetes._internal.lookup
 options:
   _terms:
     description:

@@ -12,8 +12,8 @@ author: quorate.kubernetes contributors (@quorate)
 description:
   - Returns a variable of the current host, converted to its type. An empty value and C(omit) give the default of the role.
   - The role C(cluster) sets the variables that M(quorate.kubernetes.topology) names to these values. The module returns no values, as they may be secrets.
-notes:
-  - B(This lookup is internal.) It computes a value for a role of this collection, and is not meant for playbooks of your own.
+extends_documentation_fragment:
+  - quorate.kubernetes._internal.lookup
 options:
   _terms:
     description:
