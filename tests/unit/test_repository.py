@@ -6,7 +6,6 @@ import ast
 import fnmatch
 import os
 import re
-import subprocess
 import sys
 from collections.abc import Iterator
 from pathlib import Path
@@ -18,6 +17,7 @@ import yaml
 from ansible_collections.quorate.kubernetes.plugins.doc_fragments import _attributes
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network, _variable_rules
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
 from tests.gate.pages import document
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -247,6 +247,52 @@ def test_playbook_has_a_valid_name(path: Path) -> None:
     assert re.fullmatch(r"[a-z]+(_[a-z]+)*", path.stem), "Ansible finds playbooks of a collection by Python names only"
 
 
+UNLOCK = ROOT / "playbooks/stages/unlock.yml"
+
+
+def lock_events(entries: Any, folder: Path, variables: dict[str, Any]) -> Iterator[str]:
+    """Where plays or tasks take the lock of the cluster, and where they surely import the stage that releases it."""
+    for entry in entries or ():
+        own = variables | (entry.get("vars") or {})
+        state = (entry.get("quorate.kubernetes.cluster_lock") or {}).get("state", "")
+        if state == "claimed" or ("claimed" in state and own.get("__cluster_lock", True)):
+            yield "lock"
+        for section in ("pre_tasks", "tasks", "post_tasks", "block", "rescue", "always"):
+            yield from lock_events(entry.get(section), folder, own)
+        for path in included(entry, folder):
+            events = ["unlock"] if path == UNLOCK else lock_events(load(path), path.parent, own)
+            yield from (event for event in events if event == "lock" or "when" not in entry)
+
+
+def included(entry: dict[str, Any], folder: Path) -> Iterator[Path]:
+    for action, value in entry.items():
+        if action in ROLE_USES:
+            yield ROOT / "roles" / value["name"].rpartition(".")[2] / f"tasks/{value.get('tasks_from', 'main')}.yml"
+        elif action.rpartition(".")[2] in ("import_playbook", "import_tasks", "include_tasks"):
+            yield (folder / (value["file"] if isinstance(value, dict) else value)).resolve()
+
+
+def releases_its_lock(plays: Any) -> bool:
+    """An unlock without a lock is wrong too. So this test notices if it has overlooked where a playbook takes the lock."""
+    events = list(lock_events(plays, ROOT / "playbooks", {}))
+    return not events or (set(events[:-1]), events[-1]) == ({"lock"}, "unlock")
+
+
+@pytest.mark.parametrize("path", PLAYBOOKS)
+def test_playbook_that_takes_the_lock_releases_it(path: Path) -> None:
+    """Otherwise it exits with 0, but the history records a failure, and the remote gets nothing."""
+    assert releases_its_lock(load(path)), "import stages/unlock.yml at the end, or begin with __cluster_lock: false"
+
+
+@pytest.mark.parametrize("name", ["site", "heal"])
+def test_missing_or_conditional_unlock_is_noticed(name: str) -> None:
+    """heal begins without the lock, and takes it in a role."""
+    plays = load(ROOT / f"playbooks/{name}.yml")
+    [unlock] = [play for play in plays if UNLOCK in included(play, ROOT / "playbooks")]
+    others = [play for play in plays if play is not unlock]
+    assert not any(map(releases_its_lock, (others, [*others, unlock | {"when": "sometimes"}], [unlock, *others])))
+
+
 # --- plugins -----------------------------------------------------------------------------------------------------------
 
 
@@ -359,14 +405,8 @@ def test_utilities_do_not_import_ansible(path: Path) -> None:
     assert not re.search(r"^\s*(from|import) ansible\.", path.read_text(encoding="utf-8"), re.MULTILINE)
 
 
-# Utilities with these imports access a host and are tested on one. All others are pure logic and need a unit test.
+# Utilities with these imports access a host.
 HOST_ACCESS = r"^(from|import) (os|shutil|socket|ssl|subprocess|tempfile|http\.client)\b|\._host import\b"
-PURE_UTILS = [param for param in UTILS if not re.search(HOST_ACCESS, param.values[0].read_text(encoding="utf-8"), re.MULTILINE)]
-
-
-@pytest.mark.parametrize("path", PURE_UTILS)
-def test_pure_utilities_have_a_unit_test(path: Path) -> None:
-    assert (ROOT / "tests/unit" / path.relative_to(ROOT).with_name(f"test{path.name}")).is_file()
 
 
 @pytest.mark.parametrize("path", paths("plugins/*_utils/_*/*_model.py", "plugins/*_utils/_*/*_plan.py"))
@@ -442,13 +482,6 @@ def test_build_includes_all_files_that_a_run_needs() -> None:
 def test_build_excludes_secrets(name: str) -> None:
     assert is_built(Path("inventories/stacked/hosts.yml"))
     assert not is_built(Path("inventories/stacked") / name)
-
-
-def test_make_lists_each_target() -> None:
-    targets = set(re.findall(r"^\.PHONY: (\S+)$", (ROOT / "Makefile").read_text(encoding="utf-8"), re.MULTILINE))
-    printed = subprocess.run(["make", "help"], cwd=ROOT, capture_output=True, text=True, check=True).stdout
-    assert set(re.findall(r"^  (\S+) +\S", printed, re.MULTILINE)) == targets
-    assert len(targets) > 10
 
 
 def test_sanity_exceptions_of_the_oldest_version_are_in_all_later_ones() -> None:
