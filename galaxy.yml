@@ -48,11 +48,7 @@ build_ignore:
   - inventories/*/.snapshots
   - inventories/*/.status
   - inventories/*/*.kubeconfig
-  - inventories/*/artifacts.lock.txt
-  - inventories/*/etcd_replaced.txt
-  - inventories/*/expelled_hosts.txt
-  - inventories/*/node_addresses.txt
-  - inventories/*/pool_tokens.txt
+  - inventories/*/*.txt
   - "*/.quorate-*"
   - "*/.pki-replaced"
   - "*.backup-*"

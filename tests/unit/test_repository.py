@@ -484,6 +484,13 @@ def test_build_excludes_secrets(name: str) -> None:
     assert not is_built(Path("inventories/stacked") / name)
 
 
+@pytest.mark.parametrize("name", _revision.SUBJECTS)
+def test_record_is_not_built_and_is_renamed_by_reset(name: str) -> None:
+    assert name.endswith(".txt"), ".gitignore and lab/clean.sh know records by this suffix"
+    assert not is_built(Path("inventories/stacked") / name)
+    assert any(f"/{name}" in path for path in load(ROOT / "roles/reset/defaults/main.yml")["reset_control_node_paths"])
+
+
 def test_sanity_exceptions_of_the_oldest_version_are_in_all_later_ones() -> None:
     """Later versions of ansible-test have more rules, and it refuses an exception that is not needed."""
     lines = (ROOT / "tests/gate/ansible_versions.txt").read_text(encoding="utf-8").splitlines()

@@ -38,5 +38,6 @@ reset_control_node_paths:
   - "{{ artifacts_lock_file | default(cluster_topology.directory ~ '/artifacts.lock.txt') }}"
   - "{{ cluster_topology.directory }}/etcd_replaced.txt"
   - "{{ cluster_topology.directory }}/expelled_hosts.txt"
+  - "{{ cluster_topology.directory }}/node_addresses.txt"
   - "{{ cluster_topology.directory }}/pool_tokens.txt"
   - "{{ cluster_topology.directory }}/.quorate-watch.json"
