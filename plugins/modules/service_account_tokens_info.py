@@ -62,24 +62,16 @@ executions:
 """
 
 import base64
-import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration, _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _tokens
 
 LONGEST = "service-account-max-token-expiration"
 EXTENDED = "service-account-extend-token-expiration"
 EXTENDED_SECONDS = 365 * 86400.0
 """Validity of the tokens of pods if the API server extends it."""
-
-UNITS = {"h": 3600.0, "m": 60.0, "s": 1.0}
-
-
-def seconds_of(duration: str) -> float:
-    """A duration in the format of Go, such as C(1h30m), in seconds."""
-    return sum(float(number) * UNITS[unit] for number, unit in re.findall(r"([\d.]+)([hms])", duration))
 
 
 def requested(pods: Iterable[Mapping[str, Any]]) -> Iterator[float]:
@@ -92,7 +84,7 @@ def requested(pods: Iterable[Mapping[str, Any]]) -> Iterator[float]:
 
 def longest(flags: Mapping[str, Any], pods: Iterable[Mapping[str, Any]]) -> float:
     """The longest validity of tokens, in seconds."""
-    limit = seconds_of(str(flags.get(LONGEST) or ""))
+    limit = _duration.seconds(str(flags.get(LONGEST) or ""))
     # Kubernetes extends them by default.
     extended = EXTENDED_SECONDS if str(flags.get(EXTENDED, True)).lower() == "true" else 0.0
     return max(limit or max(requested(pods), default=0.0), extended)

@@ -29,6 +29,7 @@ def pod(*seconds: int) -> dict[str, Any]:
         pytest.param(NOT_EXTENDED, [{"spec": {}}, pod(3607), pod(3607, 86400)], 86400, id="longest of the pods"),
         pytest.param({**NOT_EXTENDED, module.LONGEST: "48h0m0s"}, [pod(3607)], 172800, id="limit of the API servers"),
         pytest.param({**NOT_EXTENDED, module.LONGEST: "1h30m"}, [pod(86400)], 5400, id="pods get no more than the limit"),
+        pytest.param({**NOT_EXTENDED, module.LONGEST: "1h500ms"}, [], 3600.5, id="milliseconds are no minutes"),
         pytest.param({module.EXTENDED: "true", module.LONGEST: "24h"}, [pod(3607)], 365 * 86400, id="extended"),
         pytest.param({}, [pod(3607)], 365 * 86400, id="extended by default"),
     ],
