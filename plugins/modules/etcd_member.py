@@ -169,7 +169,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,
     "assume_healthy": {"type": "list", "elements": "str", "default": []},
     "clear": {"type": "bool", "default": False},
-    "data_directory": {"type": "path", "default": "/var/lib/etcd"},
+    "data_directory": {"type": "path", "default": _model.DATA_DIRECTORY},
     "force": {"type": "bool", "default": False},
     "log_directory": {"type": "path"},
     "members": {"type": "list", "elements": "str"},

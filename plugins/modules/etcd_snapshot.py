@@ -191,7 +191,6 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "unit": {"type": "str", "default": "etcd.service"},
 }
 
-DATA_DIRECTORY = "/var/lib/etcd"
 RECORD = "restored.json"
 
 
@@ -201,7 +200,7 @@ class EtcdSnapshot:
     def __init__(self, params: dict[str, Any]) -> None:
         self._params = params
         self.path: str = params["path"]
-        self.directory: str = params["data_directory"] or DATA_DIRECTORY
+        self.directory: str = params["data_directory"] or _model.DATA_DIRECTORY
         self.facts: Optional[dict[str, Any]] = None
         self.moved_to: Optional[str] = None
         self.removed: list[str] = []

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import fnmatch
+import functools
 import os
 import re
 import sys
@@ -16,6 +17,7 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.doc_fragments import _attributes
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model as _etcd_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network, _variable_rules
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
 from tests.gate.pages import document
@@ -29,6 +31,7 @@ def paths(*patterns: str) -> list[Any]:
     return [pytest.param(path, id=str(path.relative_to(ROOT))) for path in found]
 
 
+@functools.cache
 def load(path: Path) -> Any:
     return yaml.safe_load(path.read_text(encoding="utf-8")) if path.exists() else None
 
@@ -214,6 +217,24 @@ def test_all_components_use_the_same_cipher_suites() -> None:
     assert len(lists) == 1
 
 
+def test_folders_of_etcd_have_one_default() -> None:
+    defaults = load(ROOT / "roles/etcd/defaults/main.yml")
+    assert (defaults["etcd_data_directory"], defaults["etcd_events_directory"]) == (
+        _etcd_model.DATA_DIRECTORY,
+        _etcd_model.EVENTS_DIRECTORY,
+    )
+
+
+def test_defaults_that_other_roles_repeat_are_the_same() -> None:
+    """The defaults of a role are unknown in a playbook that does not use it. So others read its variables with the filter default."""
+    defaults = {name: value for path in ROOT.glob("roles/*/defaults/main.yml") for name, value in (load(path) or {}).items()}
+    files = [path for folder in ("playbooks", "roles") for suffix in ("yml", "j2") for path in (ROOT / folder).rglob(f"*.{suffix}")]
+    pattern = re.compile(r"(?<![\w.])(\w+) \| default\(('[^']+'|\d+|true|false)\)")
+    repeated = {found for path in files for found in pattern.findall(path.read_text(encoding="utf-8")) if found[0] in defaults}
+    assert {(name, text) for name, text in repeated if yaml.safe_load(text) != defaults[name]} == set()
+    assert len(repeated) > 1
+
+
 def uses_the_api(module: Path) -> bool:
     return "quorate.kubernetes._api" in ((document(module, "DOCUMENTATION") or {}).get("extends_documentation_fragment") or [])
 
@@ -250,7 +271,7 @@ def test_playbook_has_a_valid_name(path: Path) -> None:
 UNLOCK = ROOT / "playbooks/stages/unlock.yml"
 
 
-def lock_events(entries: Any, folder: Path, variables: dict[str, Any]) -> Iterator[str]:
+def lock_events(entries: Any, folder: Path, variables: dict[str, Any], within: tuple[Path, ...] = ()) -> Iterator[str]:
     """Where plays or tasks take the lock of the cluster, and where they surely import the stage that releases it."""
     for entry in entries or ():
         own = variables | (entry.get("vars") or {})
@@ -258,9 +279,9 @@ def lock_events(entries: Any, folder: Path, variables: dict[str, Any]) -> Iterat
         if state == "claimed" or ("claimed" in state and own.get("__cluster_lock", True)):
             yield "lock"
         for section in ("pre_tasks", "tasks", "post_tasks", "block", "rescue", "always"):
-            yield from lock_events(entry.get(section), folder, own)
-        for path in included(entry, folder):
-            events = ["unlock"] if path == UNLOCK else lock_events(load(path), path.parent, own)
+            yield from lock_events(entry.get(section), folder, own, within)
+        for path in (path for path in included(entry, folder) if path not in within):
+            events = ["unlock"] if path == UNLOCK else lock_events(load(path), path.parent, own, (*within, path))
             yield from (event for event in events if event == "lock" or "when" not in entry)
 
 

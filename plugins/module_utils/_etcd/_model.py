@@ -11,6 +11,9 @@ import json
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional
 
+# The defaults of etcd_data_directory and etcd_events_directory.
+DATA_DIRECTORY, EVENTS_DIRECTORY = "/var/lib/etcd", "/var/lib/etcd-events"
+
 NOSPACE, CORRUPT = "NOSPACE", "CORRUPT"
 ALARMS = {1: NOSPACE, 2: CORRUPT}
 # Member ID of a CORRUPT alarm if etcd cannot tell which member has the wrong data.
