@@ -8,13 +8,16 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _healing_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness, _system_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _system_checks
 
 
-def pair(topology: Mapping[str, Any], hostvars: Mapping[str, Any], *, dead: Sequence[str], data: str) -> dict[str, str]:
+def pair(topology: Topology, hostvars: Mapping[str, Any], *, dead: Sequence[str], data: str) -> dict[str, str]:
     """The spare for each dead member. Raises L(Refused) if there are not enough spares."""
     fixed = {str(member): str(spare) for member, spare in topology["etcd_replaced"].items() if spare in topology["etcd"]}
     chosen = [spare for member, spare in fixed.items() if member in dead]
@@ -27,7 +30,7 @@ def pair(topology: Mapping[str, Any], hostvars: Mapping[str, Any], *, dead: Sequ
     return dict(pairs)
 
 
-def _problem(observed: Mapping[str, Any], *, host: Mapping[str, Any], data: str, fresh: bool) -> str:
+def _problem(observed: Observation, *, host: Host, data: str, fresh: bool) -> str:
     """Why a host cannot replace a member; empty if it can. A host that is not fresh is replacing one already."""
     if not observed:
         return "it could not be reached"
@@ -35,9 +38,7 @@ def _problem(observed: Mapping[str, Any], *, host: Mapping[str, Any], data: str,
         return ""
     if observed["probes"].get(data) == "filled":
         return f"it holds data of etcd in {data}: rename that directory, or reset the host"
-    member = {**host, "kinds": [*host["kinds"], "etcd"]}
-    problems = _fitness.problems(observed, kinds=member["kinds"], **host["requirements"])
-    return next(iter([*problems, *_system_checks.member_problems(member, observed)]), "")
+    return next((one.text for one in _system_checks.of_spare(host, observed)), "")
 
 
 class ActionModule(_decision.DecisionAction):
@@ -50,5 +51,5 @@ class ActionModule(_decision.DecisionAction):
     }
 
     def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        topology = task_vars["cluster_topology"]
+        topology = _cluster_topology.of(task_vars)
         return {"pairs": pair(topology, task_vars["hostvars"], **arguments), "resumes": bool(topology["etcd_replaced"])}

@@ -151,9 +151,8 @@ class ActionModule(ActionBase):
         with _memory.changing() as memory:
             memory.is_outdated, memory.secrets = bool(unknown), _memory.secrets_of(store) if store else []
             memory.keys = dataclasses.asdict(_checkout.keys(store)) if store else {}
-        places = {"directory": folder, "inventory_directory": beside, "remote": remote}
         # Cached facts of earlier runs have another ID and are ignored.
-        fact = {**topology(inventory).as_fact(), **places, "run": arguments["run"] or uuid.uuid4().hex}
+        fact = topology(inventory, run=arguments["run"] or uuid.uuid4().hex, directory=folder, inventory_directory=beside, remote=remote)
         moved = {host: ["inventory_dir"] for host, own in variables.items() if own.get("inventory_dir") != beside}
         converted = {host: [*moved.get(host, ()), *read.converted.get(host, ())] for host in sorted({*moved, *read.converted})}
         return {**result, "changed": False, "topology": fact, "converted": converted}

@@ -7,17 +7,20 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from typing import Any
+from typing import Any, cast
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.quorate.kubernetes.plugins.action import etcd_bootstrap, preflight
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Requirements, Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _bootstrap_plan, _healing_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _checks, _fitness, _immutable, _upgrade
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, NOTE, Facts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _removal_plan, _rollout_plan
 
 Variables = Mapping[str, Any]
@@ -37,7 +40,7 @@ def batch_size(_input: Sequence[str], hostvars: Variables) -> int | str:
     return int(size) if size.isdigit() else size
 
 
-def etcd_founding(_input: Variables, hostvars: Variables, *, data: str, cluster: str, token: str) -> dict[str, dict[str, Any]]:
+def etcd_founding(_input: Topology, hostvars: Variables, *, data: str, cluster: str, token: str) -> dict[str, dict[str, Any]]:
     return {
         name: {
             "action": "found" if one.action == _bootstrap_plan.BOOTSTRAP else one.action,
@@ -58,7 +61,7 @@ def etcd_removal_problem(_input: Iterable[Variables], names: Sequence[str]) -> s
     return "" if decision.allowed else decision.explanation
 
 
-def etcd_replacements(_input: Variables, hostvars: Variables, *, dead: Sequence[str], data: str) -> dict[str, Any]:
+def etcd_replacements(_input: Topology, hostvars: Variables, *, dead: Sequence[str], data: str) -> dict[str, Any]:
     """Unlike the module etcd_spares, it leaves the checks of preflight to the play."""
     fixed = {str(member): str(spare) for member, spare in _input["etcd_replaced"].items() if spare in _input["etcd"]}
     chosen = [spare for member, spare in fixed.items() if member in dead]
@@ -80,22 +83,17 @@ def host_problems(
     _input: Variables, *, kinds: Sequence[str], clock_skew: float, free_space: int, features: Sequence[str], cgroup_v1: bool = False
 ) -> list[str]:
     # A fact of the first release lacks what later checks need.
-    observation = {"contents": {}, "unmanaged_services": _input.get("strangers", []), **_input}
-    observation["kernel"] = {"memory_cgroup": True, **_input["kernel"]}
+    kernel = {"memory_cgroup": True, **_input["kernel"]}
+    observation = cast(Observation, {"contents": {}, "unmanaged_services": _input.get("strangers", []), **_input, "kernel": kernel})
     # The filter has no argument that says what to do with firewalld, so it does not report it.
-    return _fitness.problems(
-        observation,
-        kinds=kinds,
-        clock_skew=clock_skew,
-        free_space=free_space,
-        features=features,
-        cgroup_v1=cgroup_v1,
-        firewall_configured=True,
+    requirements = Requirements(
+        clock_skew=clock_skew, free_space=free_space, features=list(features), cgroup_v1=cgroup_v1, firewall_configured=True
     )
+    return [one.text for one in _fitness.findings(observation, kinds=kinds, requirements=requirements)]
 
 
 def removal_plan(
-    _input: Variables,
+    _input: Topology,
     *,
     hosts: Sequence[str],
     members: Sequence[str],
@@ -118,15 +116,16 @@ def removal_plan(
 
 
 def setting_changes(_input: Variables, noted: str | None) -> list[str]:
-    return _fitness.setting_changes(_input, recorded=noted or "")
+    return _immutable.setting_changes(_input, recorded=noted or "")
 
 
-def upgrade_findings(_input: Variables, hostvars: Variables, *, minor: bool = False) -> dict[str, list[str]]:
-    errors, warnings = preflight.version_findings(_input, hostvars, minor=minor)
-    return {"refusals": ["Nothing was changed.", *errors] if errors else [], "notes": warnings}
+def upgrade_findings(_input: Topology, hostvars: Variables, *, minor: bool = False) -> dict[str, list[str]]:
+    found = list(_upgrade.check(Facts(_input, {}, version_change=preflight.version_change(_input, hostvars, minor=minor))))
+    errors = _checks.lines(found, ERROR)
+    return {"refusals": ["Nothing was changed.", *errors] if errors else [], "notes": _checks.lines(found, NOTE)}
 
 
-def upgrade_steps(_input: Variables, hostvars: Variables) -> list[dict[str, Any]]:
+def upgrade_steps(_input: Topology, hostvars: Variables) -> list[dict[str, Any]]:
     observations = _observation.of_cluster(_input, hostvars)
     plans = {name: _host_plan(hostvars[name]) for name in observations}
     by_hostname = {observation["platform"]["hostname"]: name for name, observation in observations.items()}
@@ -140,7 +139,7 @@ def upgrade_steps(_input: Variables, hostvars: Variables) -> list[dict[str, Any]
             (host, name)
             for host, observation in observations.items()
             for name, component in observation["components"].items()
-            if (component.get("unit") or {}).get("active") != "active"
+            if component.get("unit", {}).get("active") != "active"
         },
         batch=str(batch_size([name for name, plan in plans.items() if plan.node and name not in _input["masters"]], hostvars)),
     )

@@ -13,10 +13,11 @@ import dataclasses
 import ipaddress
 import re
 from collections.abc import Collection, Mapping
-from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import address_problem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, show_name
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _identity, _record
 
 FILE = "node_addresses.txt"
@@ -33,9 +34,6 @@ SHOWN = 6
 HOW_TO_FIND = (
     f"Run site once without --limit. Or get {FILE} from whoever has built the cluster, and put it beside the inventory. Or set node_address"
 )
-
-Topology = Mapping[str, Any]
-Observation = Mapping[str, Any]
 
 
 def parse(text: str) -> dict[str, str]:
@@ -103,7 +101,7 @@ def find(topology: Topology, observations: Mapping[str, Observation]) -> Found:
     return Found(found, (*problems, *_unasked(topology, observations, doubts=behind_nat and not topology["has_found_addresses"])))
 
 
-def _needs_address(host: Mapping[str, Any], observation: Observation) -> bool:
+def _needs_address(host: Host, observation: Observation) -> bool:
     present = observation["system"]["addresses"]
     if host["address_is_set"] or host["address"] in present:
         return False
@@ -111,13 +109,13 @@ def _needs_address(host: Mapping[str, Any], observation: Observation) -> bool:
     return not host["address"] or host["outside"] in present or _identity.of(observation).address != host["address"]
 
 
-def _choose(host: Mapping[str, Any], observation: Observation, free: Collection[str]) -> str:
+def _choose(host: Host, observation: Observation, free: Collection[str]) -> str:
     built = _identity.of(observation).address
     if built:
         return next((address for address in (built, host["outside"]) if address in free), "")
     free = [address for address in free if address != BEHIND_NAT] or free
     login = observation["system"]["login_address"]
-    return str(login) if login in free else next(iter(free)) if len(free) == 1 else ""
+    return login if login in free else next(iter(free)) if len(free) == 1 else ""
 
 
 def _unasked(topology: Topology, observed: Collection[str], *, doubts: bool) -> list[str]:

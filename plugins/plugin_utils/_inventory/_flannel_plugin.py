@@ -11,6 +11,7 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Cni
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel, _pod_network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _ports
@@ -97,7 +98,7 @@ class Flannel(Plugin):
         present = _flannel.parse((contents.get(_pod_network.NODE_SETTINGS) or "").encode(), ignore_damaged=True)
         return _flannel.change_problems(wanted, present) if present else ()
 
-    def cni_problems(self, first: Mapping[str, Any]) -> Iterable[str]:
+    def cni_problems(self, first: Cni) -> Iterable[str]:
         if posixpath.basename(first["path"]) < CNI_FILE and not set(first["types"]) & set(CNI_OF_ADDONS):
             yield (
                 f"Its pods would use {first['path']} of another network instead of flannel, because it is the first by name. Move that file out "

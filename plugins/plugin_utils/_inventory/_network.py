@@ -5,13 +5,13 @@
 
 from __future__ import annotations
 
-import dataclasses
 import ipaddress
 from collections.abc import Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_FOLDER
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._flannel_plugin import Flannel
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import NONE, Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import Plugin
@@ -29,41 +29,6 @@ UNRECORDED = {"cluster_network": "flannel", PODS_IPV6: "", SERVICES_IPV6: ""}
 
 PLUGINS = {"flannel": Flannel(), NONE: Plugin()}
 """The values of cluster_network. Each but C(none) has a role of its name."""
-
-
-@dataclasses.dataclass(frozen=True)
-class Network:
-    """The network of a cluster.
-
-    Attributes:
-        plugin: the variable cluster_network.
-        is_own: whether the user brings the CNI.
-        store: who assigns the subnets of nodes, kubernetes or etcd. Empty for a CNI of the user.
-        components: the units of the pod network and of its policies.
-        pki_kinds: the rows that nodes get from the tables of certificates and CA bundles, besides those of their kinds.
-        cni_directories: where container runtimes look for plugins. Old ones of add-ons must not replace ours, so their folder is last.
-        ready_path: the default of workers_network_ready_path.
-        pods: the network of each address family, IPv4 first. Likewise C(services), and the addresses in C(dns).
-        proxy_mode: what auto means in workers_kube_proxy_mode.
-        policy: the variable cluster_network_policy.
-        policy_fails_open: whether connections are allowed while the policy engine is down.
-        node_kinds: the kinds that nodes have because of these choices.
-    """
-
-    plugin: str
-    is_own: bool
-    store: str
-    components: tuple[str, ...]
-    pki_kinds: tuple[str, ...]
-    cni_directories: tuple[str, ...]
-    ready_path: str
-    pods: tuple[str, ...]
-    services: tuple[str, ...]
-    dns: tuple[str, ...]
-    proxy_mode: str
-    policy: str
-    policy_fails_open: bool
-    node_kinds: tuple[str, ...]
 
 
 def plugin_of(inventory: Inventory) -> Plugin:
@@ -87,28 +52,30 @@ def network(inventory: Inventory, *, binaries: Mapping[str, str]) -> Network:
         plugin=plugin,
         is_own=plugin == NONE,
         store=store,
-        components=(*_component_table.of_role(plugin), *[_component_table.POLICY_ENGINE] * kinds[POLICY]),
-        pki_kinds=(*["kube_proxy"] * (not kinds[_component_table.OWN_PROXY]), *[f"{plugin}_{store}"] * bool(store)),
-        cni_directories=(*(binaries[name] for name in ("cni_plugins", *PLUGINS[plugin].packages)), CNI_FOLDER),
+        components=[*_component_table.of_role(plugin), *[_component_table.POLICY_ENGINE] * kinds[POLICY]],
+        pki_kinds=[*["kube_proxy"] * (not kinds[_component_table.OWN_PROXY]), *[f"{plugin}_{store}"] * bool(store)],
+        cni_directories=[*(binaries[name] for name in ("cni_plugins", *PLUGINS[plugin].packages)), CNI_FOLDER],
         ready_path=PLUGINS[plugin].ready_path,
-        pods=tuple(map(str, pods)),
-        services=tuple(map(str, services)),
-        dns=tuple(str(one[DNS_INDEX]) for one in services),
+        pods=list(map(str, pods)),
+        services=list(map(str, services)),
+        dns=[str(one[DNS_INDEX]) for one in services],
         proxy_mode="nftables" if inventory.scale.nftables else "iptables",
         policy=policy,
         policy_fails_open=inventory.setting("cluster_network_policy_failure") == "open",
-        node_kinds=tuple(kind for kind, applies in kinds.items() if applies),
+        node_kinds=[kind for kind, applies in kinds.items() if applies],
     )
 
 
 def fixed_settings(inventory: Inventory, chosen: Network) -> dict[str, str]:
-    values = {"cluster_network": chosen.plugin, PODS_IPV6: "".join(chosen.pods[1:]), SERVICES_IPV6: "".join(chosen.services[1:])}
-    return {name: value for name, value in values.items() if value != UNRECORDED[name]} | PLUGINS[chosen.plugin].fixed_settings(inventory)
+    values = {"cluster_network": chosen["plugin"], PODS_IPV6: "".join(chosen["pods"][1:]), SERVICES_IPV6: "".join(chosen["services"][1:])}
+    return {name: value for name, value in values.items() if value != UNRECORDED[name]} | PLUGINS[chosen["plugin"]].fixed_settings(
+        inventory
+    )
 
 
 def kinds(inventory: Inventory, node: str, chosen: Network) -> list[str]:
     """The kinds of a master or worker."""
-    found = [kind for kind in chosen.node_kinds if kind != POLICY or not _ignores_policy(inventory, node)]
+    found = [kind for kind in chosen["node_kinds"] if kind != POLICY or not _ignores_policy(inventory, node)]
     if node in inventory.masters:
         found += ["etcd_balancer"] * _prefers_local_etcd(inventory, node)
         found += ["virtual_address"] * bool(inventory.of(node, "cluster_api_virtual_address", ""))
@@ -121,10 +88,10 @@ def abilities(inventory: Inventory, node: str, chosen: Network) -> dict[str, boo
     if mode == "auto" and inventory.is_new and inventory.asks_for_iptables:
         mode = "iptables"
     needed = {}
-    if _component_table.OWN_PROXY not in chosen.node_kinds and mode in ("auto", "nftables"):
-        needed[_abilities.NFTABLES] = "nftables" in (mode, chosen.proxy_mode)
-    if not _ignores_policy(inventory, node) and chosen.policy in ("auto", "enforce"):
-        needed[_abilities.POLICIES] = POLICY in chosen.node_kinds
+    if _component_table.OWN_PROXY not in chosen["node_kinds"] and mode in ("auto", "nftables"):
+        needed[_abilities.NFTABLES] = "nftables" in (mode, chosen["proxy_mode"])
+    if not _ignores_policy(inventory, node) and chosen["policy"] in ("auto", "enforce"):
+        needed[_abilities.POLICIES] = POLICY in chosen["node_kinds"]
     return {name: needs for name, needs in needed.items() if needs or inventory.is_new}
 
 

@@ -10,6 +10,7 @@ import ipaddress
 from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Cni
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
@@ -79,6 +80,6 @@ class Plugin:
         """Changes of its configuration that the pods of a node would not survive."""
         return ()
 
-    def cni_problems(self, first: Mapping[str, Any]) -> Iterable[str]:
+    def cni_problems(self, first: Cni) -> Iterable[str]:
         """Why pods would not use it on a node where this is the first configuration of CNI."""
         return ()

@@ -6,11 +6,12 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from typing import Any
+from collections.abc import Collection, Iterator, Sequence
 from urllib.parse import urlsplit
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Listener
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Api, Host
 
 ALL, LOOPBACK = "0.0.0.0", "127.0.0.1"  # noqa: S104 - nothing is bound
 
@@ -36,28 +37,29 @@ class Port:
     protocol: str = "tcp"
 
 
-def of_host(host: Mapping[str, Any], api: Mapping[str, Any]) -> list[Port]:
-    """The ports of a host of the topology."""
+def of_host(host: Host, api: Api | None = None) -> list[Port]:
+    """The ports of a host of the topology. Without C(api), those of the API server and the load balancer are left out."""
+    balanced = bool(api and api["balanced"])
     ports = [
         *(Port(one.name, number) for one in _component_table.components() if one.role != "load_balancer" for number in one.local_ports),
         *(Port("etcd", number, host["address"]) for number in (ETCD_CLIENT, ETCD_PEER)),
         Port("etcd", ETCD_CLIENT),
         *(Port("etcd-events", number, host["address"]) for number in (EVENTS_CLIENT, EVENTS_PEER)),
         Port("etcd-events", EVENTS_CLIENT),
-        Port("kube-apiserver", api["port"], ALL),
+        *([Port("kube-apiserver", api["port"], ALL)] if api else []),
         Port("kubelet", 10250, ALL),
         Port("flanneld", VXLAN, ALL, "udp"),
-        *([Port("api-load-balancer", urlsplit(api["local"]).port or 0)] if api["balanced"] else []),
+        *([Port("api-load-balancer", urlsplit(api["local"]).port or 0)] if api and balanced else []),
         *(
             Port("metrics-proxy", urlsplit(url).port or 0, host["address"])
-            for url in _component_table.local_metrics(host["kinds"], balanced=api["balanced"]).values()
+            for url in _component_table.local_metrics(host["kinds"], balanced=balanced).values()
         ),
     ]
     wanted = _component_table.on_host(host["kinds"])
     return [port for port in ports if port.component in wanted and port.number not in host["expects"]["moved_ports"]]
 
 
-def taken(ports: Sequence[Port], listeners: Sequence[Mapping[str, Any]], *, started: Collection[str]) -> Iterator[Port]:
+def taken(ports: Sequence[Port], listeners: Sequence[Listener], *, started: Collection[str]) -> Iterator[Port]:
     """The ports on which something listens, although their component is not among the C(started) ones."""
     for port in ports:
         addresses = {one["address"] for one in listeners if (one["protocol"], one["port"]) == (port.protocol, port.number)}

@@ -19,8 +19,16 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
     is_domain,
     node_name,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import Pool
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import (
+    Api,
+    Expectations,
+    Host,
+    Network,
+    Remote,
+    Requirements,
+    Topology,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _cluster_checks,
     _expulsion,
@@ -35,146 +43,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _size_table,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 
 CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane:NoSchedule"
 LOOPBACK = "127.0.0.1"
 STACKED = "stacked"
 EXTERNAL = "external"
-
-
-@dataclasses.dataclass(frozen=True)
-class Requirements:
-    """What a host needs to be part of the cluster. Each attribute is a variable of the role node, except C(cgroup_v1).
-
-    Attributes:
-        clock_skew: maximum difference to the clock of the control node, in seconds.
-        free_space: bytes that a new host needs in /opt and /var/lib.
-        features: required kernel features, see host_facts.
-        cgroup_v1: whether kubelet is configured to accept cgroups of version 1. Since Kubernetes 1.35 it refuses them by default.
-        firewall_configured: whether the inventory says what to do with firewalld.
-    """
-
-    clock_skew: float
-    free_space: int
-    features: tuple[str, ...]
-    cgroup_v1: bool = False
-    firewall_configured: bool = False
-
-
-@dataclasses.dataclass(frozen=True)
-class Expectations:
-    """What the inventory expects of the operating system of a host, and what it settles by itself.
-
-    Attributes:
-        modules: kernel modules that the host has to load.
-        programs_directory: the variable cluster_binaries_directory.
-        moved_ports: default ports that the host does not use.
-        own_resolver: whether the inventory names the file with the name servers of pods.
-        own_programs: whether containerd may be another build than the official one.
-        abilities: what its kernel is asked for, and whether it needs that.
-    """
-
-    modules: tuple[str, ...]
-    programs_directory: str
-    moved_ports: tuple[int, ...]
-    own_resolver: bool
-    own_programs: bool
-    abilities: Mapping[str, bool]
-
-
-@dataclasses.dataclass(frozen=True)
-class Host:
-    """A host of the cluster. Every host has a `peer_url`, because a spare or a former member needs it too.
-
-    Attributes:
-        name: its name in Kubernetes and in certificates. Its member of etcd has the name of the inventory.
-        address: its address for other hosts; empty until a run has found it.
-        address_ipv6: its second address in a dual-stack cluster; empty in others.
-        address_is_set: whether that is its node_address.
-        outside: another address or a DNS name at which the control node reaches it; empty if there is none.
-    """
-
-    name: str
-    address: str
-    address_ipv6: str
-    address_is_set: bool
-    outside: str
-    peer_url: str
-    kinds: tuple[str, ...]
-    zone: str
-    region: str
-    labels: Mapping[str, str]
-    taints: tuple[str, ...]
-    requirements: Requirements
-    expects: Expectations
-
-
-@dataclasses.dataclass(frozen=True)
-class Api:
-    """Addresses of the API. `servers` are the URLs of each API server; `names` and `addresses` are in the certificates of all."""
-
-    port: int
-    local: str
-    balanced: bool
-    endpoint: str
-    has_own_endpoint: bool
-    virtual_address: str
-    virtual_router_id: int
-    servers: Mapping[str, str]
-    names: tuple[str, ...]
-    addresses: tuple[str, ...]
-
-
-@dataclasses.dataclass(frozen=True)
-class Topology:
-    """The cluster that an inventory defines. The return values of the module topology describe each attribute."""
-
-    name: str
-    domain: str
-    layout: str
-    versions: Mapping[str, str]
-    binaries: Mapping[str, str]
-    images: Mapping[str, Mapping[str, str]]
-    components: tuple[str, ...]
-    networks: Mapping[str, str]
-    network: _network.Network
-    flannel_store: str
-    fixed_settings: Mapping[str, str]
-    has_cloud_provider: bool
-    hooks: Mapping[str, str]
-    pipeline: Mapping[str, str | bool]
-    pools: Mapping[str, Pool]
-    scale: _scale.Scale
-    by_size: Mapping[str, Any]
-    is_new: bool
-    room_for_nodes: int
-    services: Mapping[str, str]
-    api: Api
-    hosts: Mapping[str, Host]
-    leaving: Mapping[str, Host]
-    in_use: tuple[str, ...]
-    etcd: tuple[str, ...]
-    etcd_urls: Mapping[str, str]
-    etcd_initial_cluster: str
-    etcd_events_urls: Mapping[str, str]
-    etcd_events_initial_cluster: str
-    etcd_spares: tuple[str, ...]
-    etcd_replaced: Mapping[str, str]
-    expelled: Mapping[str, str]
-    has_found_addresses: bool
-    masters: tuple[str, ...]
-    workers: tuple[str, ...]
-    nodes: tuple[str, ...]
-
-    def as_fact(self) -> dict[str, Any]:
-        """The fact `cluster_topology`: plain dicts and lists."""
-        return {key: _plain(value) for key, value in dataclasses.asdict(self).items()}
-
-
-def _plain(value: Any) -> Any:
-    if isinstance(value, dict):
-        return {key: _plain(item) for key, item in value.items()}
-    return [_plain(item) for item in value] if isinstance(value, tuple) else value
 
 
 def problems(inventory: Inventory) -> Iterator[Problem]:
@@ -188,22 +62,28 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     yield from _pool_checks.problems(inventory)
 
 
-def topology(inventory: Inventory) -> Topology:
-    """The topology of an inventory that has no errors."""
+def topology(
+    inventory: Inventory, *, run: str = "", directory: str = "", inventory_directory: str = "", remote: Remote | None = None
+) -> Topology:
+    """The topology of an inventory that has no errors. The other arguments become the fields of their names."""
     services = ipaddress.IPv4Network(inventory.setting("cluster_service_network"))
     versions = _version.packages(_version.parse(inventory.setting("cluster_version")), inventory.setting("cluster_versions"))
-    directory = inventory.setting("cluster_binaries_directory")
+    programs = inventory.setting("cluster_binaries_directory")
     masters, etcd = inventory.masters, inventory.etcd
     unused_spares = set(inventory.etcd_spares).difference(masters, inventory.workers, etcd)
     chosen = inventory.setting("cluster_size")
     scale = _scale.grown(inventory.scale, nodes=len(inventory.nodes), in_pools=_pool_checks.maximum(inventory), chosen=chosen)
     by_size = _size_table.settings(size=scale.size, without_pools=scale.without_pools, masters=len(masters))
     events = etcd if _separates_events(inventory, by_size) else ()
-    binaries = {name: f"{directory}/{name}/{version}" for name, version in versions.items() if name not in _version.IMAGES}
+    binaries = {name: f"{programs}/{name}/{version}" for name, version in versions.items() if name not in _version.IMAGES}
     network = _network.network(inventory, binaries=binaries)
-    hosts = {host: _host(inventory, host, programs=directory, network=network, events=host in events) for host in inventory.hosts}
+    hosts = {host: _host(inventory, host, programs=programs, network=network, events=host in events) for host in inventory.hosts}
     return Topology(
-        scale=scale,
+        run=run,
+        directory=directory,
+        inventory_directory=inventory_directory,
+        remote=remote or {},
+        scale=plain(dataclasses.asdict(scale)),
         by_size=by_size,
         room_for_nodes=_cluster_checks.room_for_nodes(inventory),
         is_new=inventory.is_new,
@@ -213,8 +93,8 @@ def topology(inventory: Inventory) -> Topology:
         versions=versions,
         binaries=binaries,
         images={name: image.references(versions[name]) for name, image in _version.IMAGES.items()},
-        components=tuple(component.name for component in _component_table.components()),
-        flannel_store=network.store,
+        components=[component.name for component in _component_table.components()],
+        flannel_store=network["store"],
         fixed_settings={
             "cluster_domain": inventory.setting("cluster_domain"),
             "cluster_pod_network": inventory.setting("cluster_pod_network"),
@@ -224,30 +104,35 @@ def topology(inventory: Inventory) -> Topology:
         },
         has_cloud_provider=inventory.setting("cluster_cloud_provider") == "external",
         hooks={name: path for name, path in inventory.setting("cluster_hooks").items() if path},
-        pipeline={name: inventory.setting(f"cluster_plan_{name}") for name in ("json", "markdown", "fail_on_drift", "approved")},
-        pools=_pool_checks.pools(inventory),
+        pipeline={
+            "json": inventory.setting("cluster_plan_json"),
+            "markdown": inventory.setting("cluster_plan_markdown"),
+            "fail_on_drift": inventory.setting("cluster_plan_fail_on_drift"),
+            "approved": inventory.setting("cluster_plan_approved"),
+        },
+        pools={name: plain(dataclasses.asdict(pool)) for name, pool in _pool_checks.pools(inventory).items()},
         networks={"pods": inventory.setting("cluster_pod_network"), "services": str(services)},
-        services={"api": str(services[1]), "dns": network.dns[0]},
+        services={"api": str(services[1]), "dns": network["dns"][0]},
         api=_api(inventory, service=str(services[1])),
         hosts=hosts,
         network=network,
         leaving={
-            host: dataclasses.replace(_host(inventory, host, programs=directory, network=network), kinds=kinds)
+            host: {**_host(inventory, host, programs=programs, network=network), "kinds": list(kinds)}
             for host, kinds in inventory.leaving.items()
         },
-        in_use=tuple(host for host in inventory.hosts if host not in unused_spares),
-        etcd=tuple(etcd),
+        in_use=[host for host in inventory.hosts if host not in unused_spares],
+        etcd=list(etcd),
         etcd_urls={host: _url(inventory, host, _ports.ETCD_CLIENT) for host in etcd},
         etcd_initial_cluster=",".join(f"{host}={_url(inventory, host, _ports.ETCD_PEER)}" for host in etcd),
         etcd_events_urls={host: _url(inventory, host, _ports.EVENTS_CLIENT) for host in events},
         etcd_events_initial_cluster=",".join(f"{host}={_url(inventory, host, _ports.EVENTS_PEER)}" for host in events),
-        etcd_spares=tuple(inventory.etcd_spares),
+        etcd_spares=list(inventory.etcd_spares),
         etcd_replaced=dict(inventory.etcd_replaced),
         expelled={one.host: str(one) for one in inventory.expulsions},
         has_found_addresses=bool(inventory.found_addresses),
-        masters=tuple(masters),
-        workers=tuple(inventory.workers),
-        nodes=tuple(inventory.nodes),
+        masters=list(masters),
+        workers=list(inventory.workers),
+        nodes=list(inventory.nodes),
     )
 
 
@@ -297,8 +182,8 @@ def _api(inventory: Inventory, *, service: str) -> Api:
         virtual_address=virtual,
         virtual_router_id=inventory.setting("cluster_api_virtual_router_id") or int(virtual.rpartition(".")[2] or 0) or 255,
         servers={host: f"https://{inventory.address(host)}:{port}" for host in inventory.masters},
-        names=tuple(sorted({*cluster, "localhost", *(name for name in extra_names if not address(name))})),
-        addresses=tuple(sorted({LOOPBACK, service, *(name for name in extra_names if address(name))}, key=ipaddress.IPv4Address)),
+        names=sorted({*cluster, "localhost", *(name for name in extra_names if not address(name))}),
+        addresses=sorted({LOOPBACK, service, *(name for name in extra_names if address(name))}, key=ipaddress.IPv4Address),
     )
 
 
@@ -306,7 +191,7 @@ def _url(inventory: Inventory, host: str, port: int) -> str:
     return f"https://{inventory.address(host)}:{port}"
 
 
-def _host(inventory: Inventory, host: str, *, programs: str, network: _network.Network, events: bool = False) -> Host:
+def _host(inventory: Inventory, host: str, *, programs: str, network: Network, events: bool = False) -> Host:
     member, master, worker = host in inventory.etcd, host in inventory.masters, inventory.is_worker(host)
     kinds = {
         "etcd": member,
@@ -327,24 +212,24 @@ def _host(inventory: Inventory, host: str, *, programs: str, network: _network.N
     return Host(
         name=node_name(host),
         address=inventory.address(host),
-        address_ipv6=str(ipv6_address(inventory.of(host, "node_address_ipv6", "")) or "") if network.pods[1:] else "",
+        address_ipv6=str(ipv6_address(inventory.of(host, "node_address_ipv6", "")) or "") if network["pods"][1:] else "",
         address_is_set=bool(inventory.of(host, "node_address", "")),
         outside=_outside(inventory, host),
         peer_url=_url(inventory, host, _ports.ETCD_PEER),
-        kinds=tuple(kind for kind, applies in kinds.items() if applies),
+        kinds=[kind for kind, applies in kinds.items() if applies],
         zone=inventory.of(host, "node_zone", ""),
         region=inventory.of(host, "node_region", ""),
         labels=dict(inventory.of(host, "node_labels", {})),
-        taints=tuple(taints),
+        taints=taints,
         requirements=Requirements(
             clock_skew=inventory.option(host, "node_clock_skew"),
             free_space=inventory.option(host, "node_free_space"),
-            features=tuple(inventory.option(host, "node_features") or ()),
+            features=list(inventory.option(host, "node_features") or ()),
             cgroup_v1=(inventory.option(host, "workers_kubelet_config") or {}).get("failCgroupV1") is False,
             firewall_configured=inventory.option(host, "node_firewall_networks") is not None,
         ),
         expects=Expectations(
-            modules=tuple(inventory.option(host, "node_modules") or ()) if master or worker else (),
+            modules=list(inventory.option(host, "node_modules") or ()) if master or worker else [],
             programs_directory=programs,
             abilities=_network.abilities(inventory, host, network) if master or worker else {},
             moved_ports=_moved_ports(inventory, host, network),
@@ -355,6 +240,6 @@ def _host(inventory: Inventory, host: str, *, programs: str, network: _network.N
     )
 
 
-def _moved_ports(inventory: Inventory, host: str, network: _network.Network) -> tuple[int, ...]:
+def _moved_ports(inventory: Inventory, host: str, network: Network) -> list[int]:
     moved = {port for port, (variable, key) in _ports.MOVABLE.items() if key in inventory.of(host, variable, {})}
-    return tuple(sorted(moved | _network.PLUGINS[network.plugin].moved_ports(inventory, host)))
+    return sorted(moved | _network.PLUGINS[network["plugin"]].moved_ports(inventory, host))

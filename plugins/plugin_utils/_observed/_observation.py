@@ -6,32 +6,34 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Any
+from typing import Any, cast
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation, Sections
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation_shape
 
 FACT = "host_observation"
 
 
-def current(task_vars: Mapping[str, Any]) -> Mapping[str, Any]:
+def current(task_vars: Mapping[str, Any]) -> Observation:
     """The fact of the task's host. Empty if it was not collected in this run."""
     return of_host(task_vars, run=run_of(task_vars))
 
 
-def of_host(variables: Mapping[str, Any], *, run: str) -> Mapping[str, Any]:
+def of_host(variables: Mapping[str, Any], *, run: str) -> Observation:
     """The fact in the variables of a host. Empty if it was not collected in this run, because cached facts of earlier runs are ignored."""
     # The fact is a top-level variable only if Ansible injects facts.
     observation = (variables.get("ansible_facts") or {}).get(FACT) or variables.get(FACT) or {}
-    return observation if observation.get("run") == run else {}
+    return cast(Observation, observation) if observation.get("run") == run else {}
 
 
-def of_hosts(names: Iterable[str], hostvars: Mapping[str, Any], *, run: str) -> dict[str, Mapping[str, Any]]:
+def of_hosts(names: Iterable[str], hostvars: Mapping[str, Any], *, run: str) -> dict[str, Observation]:
     """The facts of several hosts. Empty for a host without facts of this run, or one that is not in the inventory."""
     return {name: of_host(_ansible.raw_variables(hostvars, name), run=run) for name in names}
 
 
-def of_cluster(topology: Mapping[str, Any], hostvars: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
+def of_cluster(topology: Topology, hostvars: Mapping[str, Any]) -> dict[str, Observation]:
     """The facts of all hosts of the cluster that have facts of this run."""
     return {name: one for name, one in of_hosts(topology["hosts"], hostvars, run=topology["run"]).items() if one}
 
@@ -52,16 +54,17 @@ def problem(result: Mapping[str, Any]) -> str:
 
 def run_of(task_vars: Mapping[str, Any]) -> str:
     """ID of this run. The module topology creates one in each run."""
-    return str((task_vars.get("cluster_topology") or {}).get("run", ""))
+    topology = _cluster_topology.find(task_vars)
+    return str(topology.get("run", "")) if topology else ""
 
 
-def merged(observation: Mapping[str, Any], part: Mapping[str, Any]) -> dict[str, Any]:
+def merged(observation: Observation, part: Sections) -> Observation:
     """The fact with updated entries. Each section of `part` is merged into the section of the same name."""
     together = dict(observation)
     for section, entries in part.items():
         known = together.get(section)
         together[section] = {**known, **entries} if isinstance(known, Mapping) and isinstance(entries, Mapping) else entries
-    return together
+    return cast(Observation, together)
 
 
 def with_updated_facts(result: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:

@@ -9,9 +9,10 @@ This is the one task that each host has in each run. Expressions in its argument
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import PLUGINS, VIRTUAL_ADDRESS_PACKAGES
 
 COMMANDS = ("conntrack", "haproxy", "ipset", "iptables", "mount", "nft", "openssl")
@@ -33,12 +34,12 @@ Setting = Callable[[str], Any]
 """The value of a variable of the host; None if the inventory does not set it."""
 
 
-def for_status(topology: Mapping[str, Any], name: str, setting: Setting) -> dict[str, Any]:
+def for_status(topology: Topology, name: str, setting: Setting) -> dict[str, Any]:
     snapshots = setting("etcd_snapshot_directory") or "/var/lib/quorate/snapshots"
     return {**_node_and_member(topology, name, setting), "etcd_snapshot_directory": snapshots, "probe_network": True, "reboot": True}
 
 
-def for_changes(topology: Mapping[str, Any], name: str, setting: Setting) -> dict[str, Any]:
+def for_changes(topology: Topology, name: str, setting: Setting) -> dict[str, Any]:
     host = topology["hosts"][name]
     logs = setting("etcd_log_directory") or f"{_data_directory(setting)}/member"
     return {
@@ -59,7 +60,7 @@ def for_changes(topology: Mapping[str, Any], name: str, setting: Setting) -> dic
     }
 
 
-def _node_and_member(topology: Mapping[str, Any], name: str, setting: Setting) -> dict[str, Any]:
+def _node_and_member(topology: Topology, name: str, setting: Setting) -> dict[str, Any]:
     host, logs = topology["hosts"][name], setting("etcd_log_directory")
     events = (setting("etcd_events_directory") or "/var/lib/etcd-events") if "etcd_events" in host["kinds"] else ""
     return {
@@ -71,7 +72,7 @@ def _node_and_member(topology: Mapping[str, Any], name: str, setting: Setting) -
     }
 
 
-def _network(topology: Mapping[str, Any], host: Mapping[str, Any]) -> dict[str, Any]:
+def _network(topology: Topology, host: Host) -> dict[str, Any]:
     is_master, api = "master" in host["kinds"], topology["api"]
     asked = {
         "abilities": list(host["expects"]["abilities"]),

@@ -9,10 +9,12 @@ The values are not verified: a host may lie about itself. They only decide what 
 from __future__ import annotations
 
 import json
-import math
-from collections.abc import Callable, Iterator, Mapping
+import types
+import typing
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Report
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 
 LARGEST = 4 * 2**20
@@ -78,118 +80,39 @@ def fields(required: Mapping[str, Shape], optional: Mapping[str, Shape] | None =
     return check
 
 
+def _is_usable(number: float) -> bool:
+    """JSON also has NaN, and integers that are too large to divide."""
+    return not isinstance(number, bool) and abs(number) < 2**64
+
+
 TEXT = _kind("text", lambda value: isinstance(value, str))
 BOOLEAN = _kind("truth value", lambda value: isinstance(value, bool))
-NUMBER = _kind("number", lambda value: isinstance(value, (int, float)) and not isinstance(value, bool) and math.isfinite(value))
+NUMBER = _kind("number", lambda value: isinstance(value, (int, float)) and _is_usable(value))
+INTEGER = _kind("whole number", lambda value: isinstance(value, int) and _is_usable(value))
 
-_FILE = fields({"digest": TEXT, "mode": TEXT, "owner": TEXT, "group": TEXT, "changed": NUMBER})
-_UNIT = fields(
-    {
-        "active": TEXT,
-        "enabled": BOOLEAN,
-        "static": BOOLEAN,
-        "invocation": TEXT,
-        "process": BOOLEAN,
-        "program": TEXT,
-        "inputs": TEXT,
-        "started": NUMBER,
-    }
-)
-_COMPONENT = fields(
-    {
-        "unit": _UNIT,
-        "directories": by_name(nullable(items(TEXT))),
-        "users": by_name(BOOLEAN),
-        "recorded": items(TEXT),
-        "replaced": TEXT,
-        "reloaded": TEXT,
-    },
-    {"named_keys": items(TEXT), "altered": items(TEXT), "drift": items(TEXT)},
-)
-_CERTIFICATE = fields({"pem": nullable(TEXT), "key": TEXT, "key_matches": BOOLEAN, "public_key": TEXT, "authority": TEXT})
-_TAINT = by_name(nullable(TEXT))
-_NODE = fields(
-    {
-        "metadata": fields({"name": TEXT, "labels": nullable(by_name(TEXT)), "annotations": nullable(by_name(TEXT))}),
-        "spec": fields(
-            {"taints": nullable(items(_TAINT)), "unschedulable": nullable(BOOLEAN)},
-            {"podCIDR": nullable(TEXT), "providerID": nullable(TEXT)},
-        ),
-        "status": fields(
-            {"conditions": nullable(items(by_name(nullable(TEXT)))), "nodeInfo": nullable(by_name(lambda _path, _value: iter(())))}
-        ),
-    }
-)
-_SYSTEM = fields(
-    {
-        "addresses": by_name(TEXT),
-        "login_address": TEXT,
-        "listeners": items(fields({"protocol": TEXT, "address": TEXT, "port": NUMBER})),
-        "resolver": fields({"path": TEXT, "loopback": TEXT}),
-        "cni": nullable(fields({"path": TEXT, "types": items(TEXT)})),
-        "unloadable_modules": by_name(TEXT),
-        "firewall": TEXT,
-        "lacks_apparmor_parser": BOOLEAN,
-        "glibc": TEXT,
-        "folders": by_name(fields({"real": TEXT, "options": items(TEXT), "broken": TEXT, "closed": TEXT, "unmounted": TEXT})),
-    }
-)
+_SCALARS: Mapping[Any, Shape] = {str: TEXT, bool: BOOLEAN, float: NUMBER, int: INTEGER, Any: lambda _path, _value: iter(())}
 
-SECTIONS: Mapping[str, Shape] = {
-    "artifacts": by_name(TEXT),
-    "certificates": by_name(_CERTIFICATE),
-    "clock": NUMBER,
-    "commands": by_name(nullable(TEXT)),
-    "components": by_name(_COMPONENT),
-    "contents": by_name(nullable(TEXT)),
-    "etcd": nullable(
-        fields(
-            {
-                "free": NUMBER,
-                "trouble": nullable(TEXT),
-                "quorum": BOOLEAN,
-                "member": nullable(TEXT),
-                "cluster": nullable(TEXT),
-                "sd_card": BOOLEAN,
-            },
-            {"snapshot": nullable(TEXT), "elsewhere": items(TEXT)},
-        )
-    ),
-    "etcd_events": fields(
-        {"free": NUMBER, "data": BOOLEAN, "cluster": nullable(TEXT), "trouble": nullable(TEXT), "quorum": BOOLEAN, "percent": NUMBER}
-    ),
-    "files": by_name(nullable(_FILE)),
-    "kernel": fields(
-        {
-            "features": by_name(BOOLEAN),
-            "modules": BOOLEAN,
-            "cgroup": NUMBER,
-            "swap": BOOLEAN,
-            "memory": NUMBER,
-            "memory_cgroup": BOOLEAN,
-        }
-    ),
-    "missing_artifacts": items(TEXT),
-    "network": fields(
-        {"abilities": by_name(nullable(TEXT))},
-        {
-            "ipv6": fields({"addresses": by_name(TEXT), "advertised": items(TEXT)}),
-            "policies": nullable(items(TEXT)),
-            "virtual_address": fields({"links": items(TEXT), "managed": BOOLEAN, "owner": TEXT}),
-        },
-    ),
-    "node": nullable(_NODE),
-    "objects": nullable(by_name(nullable(TEXT))),
-    "compressions": items(TEXT),
-    "platform": fields({"architecture": TEXT, "kernel": TEXT, "python": TEXT, "hostname": TEXT, "system": TEXT}),
-    "pod_network": nullable(fields({"subnet": TEXT, "stale": TEXT, "silent": items(TEXT), "confined": BOOLEAN})),
-    "probes": by_name(TEXT),
-    "reboot": nullable(fields({"reasons": items(TEXT), "planned": BOOLEAN, "rebooted": BOOLEAN, "boot": TEXT})),
-    "restarts": by_name(fields({"at": NUMBER, "seconds": NUMBER})),
-    "space": by_name(NUMBER),
-    "system": _SYSTEM,
-    "unmanaged_services": items(TEXT),
-}
+
+def of_type(kind: Any) -> Shape:
+    """The shape that a type describes. It raises KeyError for a type that it cannot validate."""
+    if typing.is_typeddict(kind):
+        shapes = _of_fields(kind)
+        return fields({name: shape for name, shape in shapes.items() if name in kind.__required_keys__}, shapes)
+    origin, arguments = typing.get_origin(kind), typing.get_args(kind)
+    if origin in (types.UnionType, typing.Union) and arguments[1:] == (types.NoneType,):
+        return nullable(of_type(arguments[0]))
+    if origin in (list, Sequence):
+        return items(of_type(arguments[0]))
+    if origin is dict and arguments[0] is str:
+        return by_name(of_type(arguments[1]))
+    return _SCALARS[kind]
+
+
+def _of_fields(kind: Any) -> dict[str, Shape]:
+    return {name: of_type(one) for name, one in typing.get_type_hints(kind).items()}
+
+
+SECTIONS = _of_fields(Report)
 ON_REQUEST = {name: SECTIONS[name] for name in ("etcd_events", "network")}
 WHOLE = {name: shape for name, shape in SECTIONS.items() if name not in (*ON_REQUEST, "restarts")}
 """Sections that the module host_facts always returns. Other modules return only the sections that they changed."""

@@ -5,14 +5,14 @@
 
 from __future__ import annotations
 
-import json
 import re
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from typing import Any
+from collections.abc import Collection, Iterator, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan as _artifacts_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Kernel, Observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Requirements
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, Facts, Finding
 
 OLDEST_PYTHON = (3, 9)
 SELINUX_ENFORCES = "/sys/fs/selinux/enforce"
@@ -35,28 +35,13 @@ ADVICE = {
 """Advice for each problem that etcd reports at C(/health)."""
 
 
-def problems(
-    observation: Mapping[str, Any],
-    *,
-    kinds: Collection[str],
-    clock_skew: float,
-    free_space: int,
-    features: Sequence[str],
-    cgroup_v1: bool = False,
-    firewall_configured: bool = False,
-) -> list[str]:
-    """Reasons why a host cannot be part of a cluster: a sentence each, with the remedy.
+def check(_facts: Facts, host: Host, observation: Observation) -> Iterator[Finding]:
+    return findings(observation, kinds=host["kinds"], requirements=host["requirements"])
 
-    Args:
-        observation: the fact host_observation.
-        kinds: the wanted kinds of the host: C(etcd), C(master), C(worker). Masters and workers also have the kind C(node).
-        clock_skew: maximum difference to the clock of the control node, in seconds.
-        free_space: bytes that a new host needs in /opt and /var/lib.
-        features: required kernel features, see host_facts.
-        cgroup_v1: whether kubelet is configured to accept cgroups of version 1. Since Kubernetes 1.35 it refuses them by default.
-        firewall_configured: whether the inventory says what to do with firewalld.
-    """
-    platform = observation["platform"]
+
+def findings(observation: Observation, *, kinds: Collection[str], requirements: Requirements) -> Iterator[Finding]:
+    """Reasons why a host cannot be part of a cluster with these kinds."""
+    platform, clock_skew = observation["platform"], requirements["clock_skew"]
     found = []
     if platform["architecture"] not in _artifacts_plan.ARCHITECTURES:
         found.append(
@@ -72,8 +57,8 @@ def problems(
             "certificates and leases need one time. Set up time synchronisation, such as chrony."
         )
     if not observation["components"]:
-        found += _missing_resources(observation, kinds=kinds, free_space=free_space)
-    found += _firewall_and_selinux_problems(observation, firewall_configured=firewall_configured)
+        found += _missing_resources(observation, kinds=kinds, free_space=requirements["free_space"])
+    found += _firewall_and_selinux_problems(observation, firewall_configured=requirements["firewall_configured"])
     found += [
         f"Its {name}.service runs, and is not of this collection, which would replace it. If it is a part of another cluster, do not stop it, and "
         "read docs/howto/other-installers.md. Otherwise stop and disable it, and rename its data directory."
@@ -88,11 +73,11 @@ def problems(
             "remove it with the playbook remove first."
         )
     if "node" in kinds:
-        found += _kernel_problems(observation["kernel"], features=features, cgroup_v1=cgroup_v1)
-    return found
+        found += _kernel_problems(observation["kernel"], features=requirements["features"], cgroup_v1=requirements["cgroup_v1"])
+    return (Finding(text, ERROR) for text in found)
 
 
-def _missing_resources(observation: Mapping[str, Any], *, kinds: Collection[str], free_space: int) -> Iterator[str]:
+def _missing_resources(observation: Observation, *, kinds: Collection[str], free_space: int) -> Iterator[str]:
     """What a new host has too little of."""
     for path in ("/opt", "/var/lib"):
         free = observation["space"][path]
@@ -106,7 +91,7 @@ def _missing_resources(observation: Mapping[str, Any], *, kinds: Collection[str]
         )
 
 
-def _firewall_and_selinux_problems(observation: Mapping[str, Any], *, firewall_configured: bool) -> Iterator[str]:
+def _firewall_and_selinux_problems(observation: Observation, *, firewall_configured: bool) -> Iterator[str]:
     """What the RHEL family starts by default, and what breaks a cluster."""
     if FIREWALLD in observation["unmanaged_services"] and not firewall_configured:
         yield (
@@ -120,7 +105,7 @@ def _firewall_and_selinux_problems(observation: Mapping[str, Any], *, firewall_c
         )
 
 
-def _kernel_problems(kernel: Mapping[str, Any], *, features: Sequence[str], cgroup_v1: bool) -> Iterator[str]:
+def _kernel_problems(kernel: Kernel, *, features: Sequence[str], cgroup_v1: bool) -> Iterator[str]:
     """What kubelet and pods need from the kernel, and do not get."""
     if kernel["cgroup"] == 1 and not cgroup_v1:
         yield (
@@ -139,48 +124,15 @@ def _kernel_problems(kernel: Mapping[str, Any], *, features: Sequence[str], cgro
         )
 
 
-def needs_apparmor_parser(observation: Mapping[str, Any], *, kinds: Collection[str]) -> bool:
+def needs_apparmor_parser(observation: Observation, *, kinds: Collection[str]) -> bool:
     """Whether to install it. On a node that runs, its package would confine pods that work without it."""
     return "node" in kinds and observation["system"]["lacks_apparmor_parser"] and "kubelet" not in observation["components"]
 
 
-def setting_changes(settings: Mapping[str, Any], *, recorded: str) -> list[str]:
-    """How the settings differ from the recorded ones.
-
-    Args:
-        settings: the wanted settings.
-        recorded: the settings with which the host joined, as JSON. Empty for a new host. Invalid JSON is ignored.
-    """
-    try:
-        former = json.loads(recorded or "{}")
-    except (RecursionError, ValueError):
-        return []
-    if not isinstance(former, dict):
-        return []
-    if former:
-        former, settings = {**_network.UNRECORDED, **former}, {**_network.UNRECORDED, **settings}
-    return [
-        f"{name} from {former[name] or 'empty'} to {value or 'empty'}"
-        for name, value in settings.items()
-        if former.get(name, value) != value
-    ]
-
-
-def setting_problems(settings: Mapping[str, Any], *, recorded: str) -> list[str]:
-    """Changes of settings that cannot change in an existing cluster: one sentence, or none."""
-    changes = setting_changes(settings, recorded=recorded)
-    if not changes:
-        return []
-    return [
-        f"The cluster was built with other settings: the inventory would change {', '.join(changes)}. Addresses and tokens of running pods and "
-        "Services would become invalid. Restore the former values, or build another cluster and move your workloads there."
-    ]
-
-
-def warnings(observation: Mapping[str, Any]) -> list[str]:
+def warnings(observation: Observation) -> list[str]:
     """Warnings about a host that do not prevent a run: a sentence each."""
-    etcd = observation.get("etcd") or {}
-    space: dict[int, list[str]] = {}
+    etcd = observation.get("etcd")
+    space: dict[float, list[str]] = {}
     for path, free in [*observation["space"].items(), *([("the data directory of etcd", etcd["free"])] if etcd else [])]:
         space.setdefault(free, []).append(path)
     found = [
@@ -189,8 +141,8 @@ def warnings(observation: Mapping[str, Any]) -> list[str]:
         if free < NEARLY_FULL
     ]
     # Only before anything is installed, because moving the data later takes more than a setting.
-    if etcd.get("sd_card") and not observation["components"]:
+    if etcd and etcd.get("sd_card") and not observation["components"]:
         found.append("etcd would write to an SD card, which is slow and wears out. Use an SSD, see docs/howto/small-machines.md.")
-    if etcd.get("trouble"):
-        found.append(f"Its member of etcd reports a problem: {etcd['trouble']}.{ADVICE.get(etcd['trouble'], '')}")
+    if etcd and (trouble := etcd.get("trouble")):
+        found.append(f"Its member of etcd reports a problem: {trouble}.{ADVICE.get(trouble, '')}")
     return found

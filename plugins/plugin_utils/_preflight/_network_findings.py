@@ -7,14 +7,15 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import OWN_NETWORK, OWN_PROXY, POLICY_ENGINE
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Network, Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts, show_name
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addresses import VIRTUAL
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import POLICY
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._system_checks import Finding
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, NOTE, WARNING, Facts, Finding
 
 LACKS = {
     _abilities.NFTABLES: "run kube-proxy with nftables, because {}. Use another kernel, or set workers_kube_proxy_mode: iptables for this host",
@@ -22,12 +23,9 @@ LACKS = {
     "host, or cluster_network_policy: none",
 }
 
-Topology = Mapping[str, Any]
-Observation = Mapping[str, Any]
 
-
-def _part(observation: Observation, name: str) -> Any:
-    return (observation.get("network") or {}).get(name) or {}
+def _network(observation: Observation) -> Network:
+    return observation.get("network") or {"abilities": {}}
 
 
 def common_abilities(topology: Topology, observations: Mapping[str, Observation]) -> list[str]:
@@ -35,49 +33,40 @@ def common_abilities(topology: Topology, observations: Mapping[str, Observation]
     answers: dict[str, set[str | None]] = {}
     for name, one in observations.items():
         for ability in topology["hosts"][name]["expects"]["abilities"]:
-            answers.setdefault(ability, set()).add(_part(one, "abilities").get(ability))
+            answers.setdefault(ability, set()).add(_network(one)["abilities"].get(ability))
     return sorted(ability for ability, reasons in answers.items() if reasons == {""})
 
 
-def findings(topology: Topology, observations: Mapping[str, Observation]) -> Iterator[tuple[str, Finding]]:
-    """All findings, each with its host."""
-    for name, one in observations.items():
-        host = topology["hosts"][name]
-        for finding in (*_kernel(host, one), *_proxy(host, one), *_engine(topology["network"], one), *_ipv6(host, one)):
-            yield name, finding
-    if topology["api"]["virtual_address"]:
-        yield from _virtual_address(topology, {name: observations[name] for name in topology["masters"] if name in observations})
-
-
-def _kernel(host: Mapping[str, Any], observation: Observation) -> Iterator[Finding]:
+def check_kernel(_facts: Facts, host: Host, observation: Observation) -> Iterator[Finding]:
     for ability, needed in host["expects"]["abilities"].items():
-        if needed and (reason := _part(observation, "abilities").get(ability)):
-            yield Finding(f"Its kernel cannot {LACKS[ability].format(one_line(reason))}.", stops=True)
+        if needed and (reason := _network(observation)["abilities"].get(ability)):
+            yield Finding(f"Its kernel cannot {LACKS[ability].format(one_line(reason))}.", ERROR)
 
 
-def _proxy(host: Mapping[str, Any], observation: Observation) -> Iterator[Finding]:
+def check_proxy(_facts: Facts, host: Host, observation: Observation) -> Iterator[Finding]:
     if OWN_PROXY in host["kinds"] and "kube-proxy" in observation["components"]:
         yield Finding(
             "It runs kube-proxy, and open connections to Services depend on its rules. Restore cluster_kube_proxy: true, or build another cluster "
             "and move your workloads there.",
-            stops=True,
+            ERROR,
         )
 
 
-def _engine(network: Mapping[str, Any], observation: Observation) -> Iterator[Finding]:
+def check_engine(facts: Facts, _host: Host, observation: Observation) -> Iterator[Finding]:
+    network = facts.topology["network"]
     if POLICY_ENGINE in observation["components"] and network["policy"] == "auto" and POLICY not in network["node_kinds"]:
         yield Finding(
             "It enforces NetworkPolicies, but neither the inventory nor scale.json says so. Set cluster_network_policy to enforce, or to none.",
-            stops=True,
+            ERROR,
         )
 
 
-def _interface(host: Mapping[str, Any], observation: Observation) -> str:
-    return str(observation["system"]["addresses"].get(host["address"], "")).partition(":")[0]
+def _interface(host: Host, observation: Observation) -> str:
+    return observation["system"]["addresses"].get(host["address"], "").partition(":")[0]
 
 
-def _ipv6(host: Mapping[str, Any], observation: Observation) -> Iterator[Finding]:
-    if "node" not in host["kinds"] or not (found := _part(observation, "ipv6")):
+def check_ipv6(_facts: Facts, host: Host, observation: Observation) -> Iterator[Finding]:
+    if "node" not in host["kinds"] or not (found := _network(observation).get("ipv6")):
         return
     wanted, is_new = host["address_ipv6"], "kubelet" not in observation["components"]
     if wanted not in found["addresses"]:
@@ -87,23 +76,26 @@ def _ipv6(host: Mapping[str, Any], observation: Observation) -> Iterator[Finding
         )
         yield Finding(
             f"None of its interfaces has its node_address_ipv6 {wanted}. It has {has}. Correct the variable, or add the address.",
-            stops=True,
+            ERROR,
         )
     elif OWN_NETWORK not in host["kinds"] and _interface(host, observation) not in ("", found["addresses"][wanted]):
         yield Finding(
-            f"The pod network needs {host['address']} and {wanted} on the same interface. Choose another node_address_ipv6.", stops=True
+            f"The pod network needs {host['address']} and {wanted} on the same interface. Choose another node_address_ipv6.", ERROR
         )
     for name in map(show_name, found["advertised"]):
         yield Finding(
             f"It would lose the IPv6 routes of {name}, because a kernel that forwards packets ignores router advertisements. Set "
             f"net.ipv6.conf.{name}.accept_ra = 2 in its network configuration, or give it a static route.",
-            stops=is_new,
+            ERROR if is_new else WARNING,
         )
 
 
-def _virtual_address(topology: Topology, masters: Mapping[str, Observation]) -> Iterator[tuple[str, Finding]]:
-    address = topology["api"]["virtual_address"]
-    answers = {name: found for name, one in masters.items() if (found := _part(one, "virtual_address"))}
+def check_virtual_address(facts: Facts) -> Iterator[Finding]:
+    topology = facts.topology
+    if not (address := topology["api"]["virtual_address"]):
+        return
+    masters = {name: facts.observations[name] for name in topology["masters"] if name in facts.observations}
+    answers = {name: found for name, one in masters.items() if (found := _network(one).get("virtual_address"))}
     is_ours = any(found["managed"] for found in answers.values())
     absent = set(topology["masters"]) - masters.keys()
     for name, found in answers.items():
@@ -122,12 +114,12 @@ def _virtual_address(topology: Topology, masters: Mapping[str, Observation]) -> 
             )
         else:
             continue
-        yield name, Finding(text, stops=True)
+        yield Finding(text, ERROR, (name,))
 
 
 def policies(observation: Observation) -> list[str]:
     """The NetworkPolicies that a master has listed."""
-    return [one_line(name) for name in _part(observation, "policies")]
+    return [one_line(name) for name in _network(observation).get("policies") or ()]
 
 
 def unenforced(topology: Topology, names: Sequence[str]) -> str:
@@ -141,24 +133,26 @@ def unenforced(topology: Topology, names: Sequence[str]) -> str:
     return f"nothing enforces the NetworkPolicies {', '.join(names[:3])}{f' and {len(names) - 3} more' if names[3:] else ''}{where}"
 
 
-def policy_notes(topology: Topology, observations: Mapping[str, Observation]) -> tuple[list[str], list[str]]:
-    """Warnings about NetworkPolicies, and other lines about what this run does with them."""
+def check_policies(facts: Facts) -> Iterator[Finding]:
+    """Warns of NetworkPolicies without effect, and notes what this run does with them."""
+    topology, observations = facts.topology, facts.observations
     names = sorted({policy for name in topology["masters"] for policy in policies(observations.get(name, {}))})
-    problem = unenforced(topology, names)
-    warnings = [f"{problem[0].upper()}{problem[1:]}. See docs/howto/network-policies.md."] if problem else []
+    if problem := unenforced(topology, names):
+        yield Finding(f"{problem[0].upper()}{problem[1:]}. See docs/howto/network-policies.md.", WARNING)
     beginning = [
         name
         for name, one in observations.items()
         if POLICY in topology["hosts"][name]["kinds"] and "kubelet" in one["components"] and POLICY_ENGINE not in one["components"]
     ]
-    return warnings, _beginning(topology, observations, hosts=beginning, names=names) if beginning else _default(topology, observations)
+    notes = _beginning(topology, observations, hosts=beginning, names=names) if beginning else _default(topology, observations)
+    yield from (Finding(text, NOTE) for text in notes)
 
 
 def _beginning(topology: Topology, observations: Mapping[str, Observation], *, hosts: Sequence[str], names: Sequence[str]) -> list[str]:
     start = f"NetworkPolicies begin to be enforced on {show_hosts(hosts)}"
     if names:
         return [f"{start}:", *(f"  {name}" for name in names)]
-    is_known = any(observations.get(name, {}).get("network", {}).get("policies") is not None for name in topology["masters"])
+    is_known = any(_network(observations.get(name, {})).get("policies") is not None for name in topology["masters"])
     return [f"{start}. {'The cluster has none.' if is_known else 'No master of this run could list them: kubectl get networkpolicies -A'}"]
 
 
@@ -166,7 +160,7 @@ def _default(topology: Topology, observations: Mapping[str, Observation]) -> lis
     """Why a new cluster does not enforce them."""
     if not topology["is_new"] or topology["network"]["is_own"] or POLICY in topology["network"]["node_kinds"]:
         return []
-    answers = {name: _part(one, "abilities").get(_abilities.POLICIES, "") for name, one in observations.items()}
+    answers = {name: _network(one)["abilities"].get(_abilities.POLICIES, "") for name, one in observations.items()}
     reasons = {name: one_line(reason or "its configuration cannot be read") for name, reason in answers.items() if reason != ""}
     return (
         [f"This cluster will not enforce NetworkPolicies, because of the kernel of {show_hosts(reasons)}: {min(reasons.values())}."]

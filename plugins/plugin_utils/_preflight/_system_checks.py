@@ -8,15 +8,16 @@ Most findings are errors on a new host, and warnings on a host that runs already
 
 from __future__ import annotations
 
-import dataclasses
 import re
-from collections.abc import Iterator, Mapping
-from typing import Any
+from collections.abc import Iterator, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, printable
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _identity, _ports
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Folder, Observation, System
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _identity, _network, _ports
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import Plugin
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, WARNING, Facts, Finding
 
 OLDEST_GLIBC = (2, 34)
 """The official containerd is linked against it."""
@@ -30,48 +31,29 @@ MODULE_REMEDIES = {
     "locked": "kernel.modules_disabled is 1. List it in /etc/modules-load.d, and reboot",
 }
 
-Host = Mapping[str, Any]
-Observation = Mapping[str, Any]
+
+def check(facts: Facts, host: Host, observation: Observation) -> Iterator[Finding]:
+    yield from _address(host, observation)
+    yield from _taken_ports(_ports.of_host(host, facts.topology["api"]), observation)
+    yield from _firewall(host, observation)
+    yield from _folders(host, observation)
+    if "node" in host["kinds"]:
+        yield from _node(host, observation, _network.PLUGINS[facts.topology["network"]["plugin"]])
+    if "containerd" in host["kinds"] and "containerd" not in observation["components"]:
+        yield from _glibc(host, observation["system"])
 
 
-@dataclasses.dataclass(frozen=True)
-class Finding:
-    """A sentence with its remedy, and whether it stops the run."""
-
-    text: str
-    stops: bool
-
-
-def findings(host: Host, observation: Observation, *, api: Mapping[str, Any], plugin: Plugin) -> list[Finding]:
-    """All findings about a host of the topology."""
-    new_node = "kubelet" not in observation["components"]
-    found = [
-        *_address(host, observation),
-        *(Finding(text, stops=True) for text in _taken_ports(host, observation, api=api)),
-        *_firewall(host, observation),
-        *_folders(host, observation),
-        *(
-            Finding(text, stops=new_node)
-            for text in (_node_problems(host, observation["system"], plugin) if "node" in host["kinds"] else ())
-        ),
-        *(_glibc(host, observation["system"]) if "containerd" in host["kinds"] and "containerd" not in observation["components"] else ()),
-    ]
-    return [Finding(printable(one.text), one.stops) for one in found]
-
-
-def obstacles(host: Host, observation: Observation, *, plugin: Plugin) -> list[str]:
+def obstacles(host: Host, observation: Observation, *, plugin: Plugin) -> Iterator[Finding]:
     """What keeps the pods of a running node from working."""
-    return [
-        printable(text)
-        for text in (*(one.text for one in _address(host, observation)), *_node_problems(host, observation["system"], plugin))
-    ]
+    yield from _address(host, observation)
+    yield from _node(host, observation, plugin)
 
 
-def member_problems(host: Host, observation: Observation) -> list[str]:
+def of_spare(host: Host, observation: Observation) -> Iterator[Finding]:
     """What keeps a spare from becoming a member of etcd."""
-    member = {**host, "kinds": ["etcd"]}
-    ports = _taken_ports(member, observation, api={"port": 0, "balanced": False})
-    return [*(one.text for one in _address(member, observation)), *ports]
+    yield from _fitness.findings(observation, kinds=[*host["kinds"], "etcd"], requirements=host["requirements"])
+    yield from _address(host, observation)
+    yield from _taken_ports(_ports.of_host({**host, "kinds": ["etcd"]}), observation)
 
 
 def _address(host: Host, observation: Observation) -> Iterator[Finding]:
@@ -79,22 +61,21 @@ def _address(host: Host, observation: Observation) -> Iterator[Finding]:
         yield Finding(
             f"None of its interfaces has its address {host['address']}, on which kubelet, the pod network and etcd have to listen. It has "
             f"{_addresses.listed(_addresses.candidates(observation))}. Set node_address to one of these. A public address belongs into ansible_host.",
-            stops=_identity.of(observation).address != host["address"],
+            WARNING if _identity.of(observation).address == host["address"] else ERROR,
         )
 
 
-def _taken_ports(host: Host, observation: Observation, *, api: Mapping[str, Any]) -> Iterator[str]:
+def _taken_ports(wanted: Sequence[_ports.Port], observation: Observation) -> Iterator[Finding]:
     components = observation["components"]
     started = {name for name, one in components.items() if one["unit"]["active"] not in ("inactive", "failed")}
-    ports = _ports.taken(
-        _ports.of_host(host, api), observation["system"]["listeners"], started=started.union(observation["unmanaged_services"])
-    )
+    ports = _ports.taken(wanted, observation["system"]["listeners"], started=started.union(observation["unmanaged_services"]))
     # The kernel keeps the port of a tunnel while its program is stopped.
     for port in {one.number: one for one in ports if one.protocol == "tcp" or one.component not in components}.values():
-        yield (
+        yield Finding(
             f"Its {'UDP ' * (port.protocol == 'udp')}port {port.number} is in use, but {port.component} needs it. "
             f"'ss -tulpn sport = {port.number}' shows the program. If that is a part of another cluster, do not stop it, and read "
-            "docs/howto/other-installers.md."
+            "docs/howto/other-installers.md.",
+            ERROR,
         )
 
 
@@ -109,7 +90,7 @@ def _firewall(host: Host, observation: Observation) -> Iterator[Finding]:
     )
     yield Finding(
         f"Its firewall {one_line(firewall)} would block connections between the hosts. {remedy} See docs/howto/hosts.md.",
-        stops=not observation["components"],
+        WARNING if observation["components"] else ERROR,
     )
 
 
@@ -120,7 +101,8 @@ def _folders(host: Host, observation: Observation) -> Iterator[Finding]:
         data = not programs and path != "/etc/kubernetes"
         if problem := _folder_problem(folder, programs=programs, data=data, users=_has_users(host, path)):
             variable = ", or choose another cluster_binaries_directory" if programs else ""
-            yield Finding(f"Its folder {path} {problem}{variable}.", stops="etcd" not in runs if data else not runs)
+            in_use = "etcd" in runs if data else bool(runs)
+            yield Finding(f"Its folder {path} {problem}{variable}.", WARNING if in_use else ERROR)
 
 
 def _has_users(host: Host, path: str) -> bool:
@@ -128,7 +110,7 @@ def _has_users(host: Host, path: str) -> bool:
     return path != "/etc/kubernetes" or "node" in host["kinds"]
 
 
-def _folder_problem(folder: Mapping[str, Any], *, programs: bool, data: bool, users: bool) -> str:
+def _folder_problem(folder: Folder, *, programs: bool, data: bool, users: bool) -> str:
     problems = [
         (folder["unmounted"], f"would be on the wrong disk, because {folder['unmounted']} of /etc/fstab is not mounted: mount it"),
         (folder["broken"], f"cannot be made, because {folder['broken']} is a file or a link to nothing: correct that"),
@@ -146,7 +128,12 @@ def _folder_problem(folder: Mapping[str, Any], *, programs: bool, data: bool, us
     return next((text for applies, text in problems if applies), "")
 
 
-def _node_problems(host: Host, system: Mapping[str, Any], plugin: Plugin) -> Iterator[str]:
+def _node(host: Host, observation: Observation, plugin: Plugin) -> Iterator[Finding]:
+    severity = WARNING if "kubelet" in observation["components"] else ERROR
+    return (Finding(text, severity) for text in _node_problems(host, observation["system"], plugin))
+
+
+def _node_problems(host: Host, system: System, plugin: Plugin) -> Iterator[str]:
     resolver, cni = system["resolver"], system["cni"]
     if resolver["loopback"] and not host["expects"]["own_resolver"]:
         yield (
@@ -159,11 +146,11 @@ def _node_problems(host: Host, system: Mapping[str, Any], plugin: Plugin) -> Ite
         yield f"It cannot load the kernel module {name} (node_modules): {MODULE_REMEDIES.get(reason, MODULE_REMEDIES['absent'])}."
 
 
-def _glibc(host: Host, system: Mapping[str, Any]) -> Iterator[Finding]:
+def _glibc(host: Host, system: System) -> Iterator[Finding]:
     version = tuple(int(number) for number in re.findall(r"\d{1,4}", system["glibc"])[:2])
     if version and version < OLDEST_GLIBC:
         yield Finding(
             f"It has glibc {'.'.join(map(str, version))}, but the official containerd needs {'.'.join(map(str, OLDEST_GLIBC))}. Use a newer release of "
             "the operating system, or set container_runtime_name: crio, whose programs need no library.",
-            stops=not host["expects"]["own_programs"],
+            WARNING if host["expects"]["own_programs"] else ERROR,
         )

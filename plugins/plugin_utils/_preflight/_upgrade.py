@@ -9,13 +9,17 @@ The rules are those of Kubernetes' version skew policy and of etcd's upgrade gui
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Component, Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import by_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.module_utils._version import Version
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, NOTE, Facts, Finding
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import SERVING
 
 PACKAGES = _component_table.package_of_component()
@@ -32,11 +36,42 @@ MEMBERS = tuple(_component_table.of_role("etcd"))
 PROGRAM = re.compile(r"/(?P<version>[^/]+)/[^/]+$")
 
 
-def running_versions(observation: Mapping[str, Any]) -> dict[str, str]:
+def check(facts: Facts) -> Iterator[Finding]:
+    """Judges the change from the running versions to the wanted ones. The texts name their hosts."""
+    if not (change := facts.version_change):
+        return
+    topology, observations, etcd = facts.topology, change.observations, change.etcd
+    seen = {name: running_versions(one) for name, one in observations.items()}
+    wanted = {"kubernetes": topology["versions"]["kubernetes"], "etcd": topology["versions"]["etcd"]}
+    cluster = _with_host_names(change.cluster, topology)
+    running = all_running_versions(seen, cluster=cluster, etcd=etcd)
+    upgrades = any(differs(versions, wanted) for versions in seen.values())
+    is_repair = repairs_api(cluster, observations, wants_events=bool(topology.get("etcd_events_urls")))
+    reasons = [
+        # If only components change that do not depend on other hosts, the versions of hosts outside the run do not matter.
+        *(problems(running, absent=set(running) - set(observations), **wanted) if upgrades else ()),
+        *health_problems(cluster={} if is_repair else cluster, etcd=etcd, observations=observations, upgrades=upgrades),
+        *downgrade_problems(running, etcd=wanted["etcd"], observations=observations),
+    ]
+    yield from (Finding(text, ERROR) for text in errors(reasons, [] if change.minor else other_minors(seen, **wanted), **wanted))
+    yield from (Finding(text, NOTE) for text in warnings(running, cluster=cluster, hosts=set(observations), **wanted))
+
+
+def _with_host_names(cluster: Mapping[str, Any], topology: Topology) -> dict[str, Any]:
+    """The result of cluster_info, with the name in the inventory in place of that of each Node."""
+    hosts = by_node_name(topology["hosts"])
+    keys = {"nodes": "name", "blocked_pods": "node"}
+    renamed = {
+        part: [{**one, key: hosts.get(one[key], one[key])} for one in cluster[part]] for part, key in keys.items() if cluster.get(part)
+    }
+    return {**cluster, **renamed}
+
+
+def running_versions(observation: Observation) -> dict[str, str]:
     """Version of each component of a host, read from the path of its program."""
     versions = {}
     for name, component in (observation.get("components") or {}).items():
-        match = PROGRAM.search((component.get("unit") or {}).get("program", ""))
+        match = PROGRAM.search(component.get("unit", {}).get("program", ""))
         if match and _version.PATTERN.fullmatch(match["version"]):
             versions[name] = match["version"]
     return versions
@@ -148,7 +183,7 @@ def _broken_rules(versions: Mapping[str, Version], *, target: Version, etcd: Ver
 
 
 def health_problems(
-    *, cluster: Mapping[str, Any], etcd: Mapping[str, Any], observations: Mapping[str, Mapping[str, Any]], upgrades: bool
+    *, cluster: Mapping[str, Any], etcd: Mapping[str, Any], observations: Mapping[str, Observation], upgrades: bool
 ) -> list[str]:
     """Health problems that prevent a version change because the run itself does not repair them: a sentence each.
 
@@ -186,7 +221,7 @@ def health_problems(
     return found
 
 
-def downgrade_problems(running: Mapping[str, Mapping[str, str]], *, etcd: str, observations: Mapping[str, Mapping[str, Any]]) -> list[str]:
+def downgrade_problems(running: Mapping[str, Mapping[str, str]], *, etcd: str, observations: Mapping[str, Observation]) -> list[str]:
     """Stopped members that prevent a downgrade of etcd by a minor version: a sentence each.
 
     All members have to run while etcd converts their data to the older format. A member that is repaired later would get a program that cannot read its data.
@@ -204,26 +239,27 @@ def downgrade_problems(running: Mapping[str, Mapping[str, str]], *, etcd: str, o
     return [f"The member of {member} on {name} does not run, {advice}." for member, name in stopped if newer]
 
 
-def repairs_api(cluster: Mapping[str, Any], observations: Mapping[str, Mapping[str, Any]], *, wants_events: bool) -> bool:
+def repairs_api(cluster: Mapping[str, Any], observations: Mapping[str, Observation], *, wants_events: bool) -> bool:
     """Whether no API server is ready, and the run starts or gives up the etcd for Events, which they all need."""
     members = [one for one in observations.values() if _component(one, "etcd-events")]
     is_down = all(server["cause"] for server in (cluster.get("servers") or {}).values())
     return is_down and any(not wants_events or _is_stopped(one, "etcd-events") for one in members)
 
 
-def _is_repaired(observation: Optional[Mapping[str, Any]], component: str) -> bool:
+def _is_repaired(observation: Optional[Observation], component: str) -> bool:
     """Whether this run will start the component, or finish a restart that was interrupted."""
-    return _is_stopped(observation, component) or bool(_component(observation, component).get("replaced"))
+    installed = _component(observation, component)
+    return _is_stopped(observation, component) or bool(installed and installed.get("replaced"))
 
 
-def _is_stopped(observation: Optional[Mapping[str, Any]], component: str) -> bool:
+def _is_stopped(observation: Optional[Observation], component: str) -> bool:
     """Whether a component is installed on a host, but does not run."""
     installed = _component(observation, component)
-    return bool(installed) and (installed.get("unit") or {}).get("active") != "active"
+    return bool(installed and installed.get("unit", {}).get("active") != "active")
 
 
-def _component(observation: Optional[Mapping[str, Any]], component: str) -> Mapping[str, Any]:
-    return ((observation or {}).get("components") or {}).get(component) or {}
+def _component(observation: Optional[Observation], component: str) -> Optional[Component]:
+    return observation.get("components", {}).get(component) if observation else None
 
 
 def warnings(

@@ -12,6 +12,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Remote, Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state
@@ -26,9 +27,9 @@ def snapshots(names: list[str]) -> list[str]:
     return [name for path in names if path.startswith(SNAPSHOTS) and _snapshot_plan.NAME.fullmatch(name := path.removeprefix(SNAPSHOTS))]
 
 
-def state_of(topology: Mapping[str, Any], arguments: Mapping[str, Any]) -> _state.State:
+def state_of(topology: Topology, arguments: Mapping[str, Any]) -> _state.State:
     """The state for a task with the options C(passphrase), C(pki_directory), C(pki_passphrase) and C(settings)."""
-    known = plain(topology["remote"])
+    known: Remote = plain(topology["remote"])
     return _state.State(
         Path(topology["directory"]),
         Path(arguments["pki_directory"]).absolute(),
@@ -39,7 +40,7 @@ def state_of(topology: Mapping[str, Any], arguments: Mapping[str, Any]) -> _stat
     )
 
 
-def fetch(read: _reader.Read, *, folder: str) -> tuple[dict[str, Any], list[str], list[Problem]]:
+def fetch(read: _reader.Read, *, folder: str) -> tuple[Remote, list[str], list[Problem]]:
     """Returns the field C(remote) of the topology, warnings and problems. Does nothing without a remote, or with invalid variables."""
     inventory, path = read.inventory, read.inventory.setting("cluster_remote")
     masters = sorted(inventory.groups.get("masters", ()))
@@ -59,7 +60,7 @@ def fetch(read: _reader.Read, *, folder: str) -> tuple[dict[str, Any], list[str]
         pki_passphrase=inventory.of(masters[0], "pki_passphrase", ""),
         older_keys=inventory.of(masters[0], "restore_older_keys", default=False),
     )
-    found = {"path": path, "owner": owner, "snapshot": "", "problem": "", "has_newer_keys": False}
+    found: Remote = {"path": path, "owner": owner, "snapshot": "", "problem": "", "has_newer_keys": False}
     try:
         if not passphrase:
             raise _client.RemoteError(_state.NO_PASSPHRASE)

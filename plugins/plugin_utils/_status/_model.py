@@ -14,12 +14,15 @@ import datetime
 import math
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from typing import Any
+from typing import Any, cast
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _problem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_FOLDER
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation, Unit
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools_model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair, _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _network_findings, _system_checks, _upgrade
@@ -245,7 +248,7 @@ class Facts:
     """
 
     now: float
-    topology: Mapping[str, Any]
+    topology: Topology
     hosts: Mapping[str, Host]
     api: Api
     etcd: Etcd
@@ -306,12 +309,12 @@ def newest_snapshot(names: Iterable[Any]) -> float:
     return max((time_of(name, "%Y%m%dT%H%M%SZ.db") for name in names), default=0.0)
 
 
-def observation_of(result: Any) -> Mapping[str, Any]:
+def observation_of(result: Any) -> Observation:
     """The observation in the registered result of host_facts. Empty if the task has failed."""
-    return _mapping(_mapping(_mapping(result).get("ansible_facts")).get("host_observation"))
+    return cast(Observation, _mapping(_mapping(_mapping(result).get("ansible_facts")).get("host_observation")))
 
 
-def host(result: Any, *, login: str, wanted: Mapping[str, Any], plugin: str, programs: Collection[str] = ()) -> Host:
+def host(result: Any, *, login: str, wanted: _cluster_topology.Host, plugin: str, programs: Collection[str] = ()) -> Host:
     """Convert the registered result of host_facts, whose observation HostAction has validated.
 
     C(wanted) is the host in the topology, C(plugin) its pod network, and C(programs) are the folders of the wanted versions.
@@ -321,33 +324,34 @@ def host(result: Any, *, login: str, wanted: Mapping[str, Any], plugin: str, pro
     observation = observation_of(result)
     if not observation:
         return Host(login, problem=text(result.get("msg")) or "it returned nothing", unreachable=bool(result.get("unreachable")))
-    etcd, files = observation.get("etcd") or {}, observation["files"]
-    network, events = observation["pod_network"] or {}, observation.get("etcd_events") or {}
+    etcd, files = observation.get("etcd"), observation["files"]
+    network, events = observation["pod_network"], observation.get("etcd_events")
+    obstacles = _system_checks.obstacles(wanted, observation, plugin=_network.PLUGINS[plugin]) if network else ()
     return Host(
         login,
         units={name_of(name): text(one["unit"]["active"]) for name, one in observation["components"].items() if _should_run(one["unit"])},
         versions={name: version for name, version in _upgrade.running_versions(observation).items() if name in _upgrade.PACKAGES},
         certificates=tuple(_certificate(path, entry["pem"]) for path, entry in sorted(observation["certificates"].items())),
-        keys={key: files[path]["digest"] for path, key in KEYS.items() if files.get(path)},
-        reboot=bool((observation["reboot"] or {}).get("reasons")),
+        keys={key: file["digest"] for path, key in KEYS.items() if (file := files.get(path))},
+        reboot=bool(observation["reboot"] and observation["reboot"]["reasons"]),
         clock_skew=observation.get("clock_skew", 0.0),
         free=min([*observation["space"].values(), *(one["free"] for one in (etcd, events) if one)], default=math.inf),
-        snapshot=newest_snapshot([etcd.get("snapshot")]),
+        snapshot=newest_snapshot([etcd.get("snapshot")] if etcd else []),
         drift=tuple((name_of(name), text(lost)) for name, one in observation["components"].items() for lost in one.get("drift", ())),
         damage=tuple(map(text, _damage(observation, folders={*programs, CNI_FOLDER}))),
-        subnet=text(network.get("subnet")),
-        silent=tuple(map(text, network.get("silent", ()))),
-        confined=bool(network.get("confined")),
-        obstacles=tuple(_system_checks.obstacles(wanted, observation, plugin=_network.PLUGINS[plugin])) if network else (),
-        events_trouble=text(events.get("trouble")),
-        events_quorum=bool(events.get("quorum")),
-        events_percent=_number(events.get("percent")),
+        subnet=text(network["subnet"]) if network else "",
+        silent=tuple(map(text, network["silent"])) if network else (),
+        confined=bool(network and network["confined"]),
+        obstacles=tuple(_problem.printable(one.text) for one in obstacles),
+        events_trouble=text(events["trouble"]) if events else "",
+        events_quorum=bool(events and events["quorum"]),
+        events_percent=_number(events["percent"]) if events else 0.0,
         policies=tuple(_network_findings.policies(observation)),
         addresses=tuple(observation["system"]["addresses"]),
     )
 
 
-def _damage(observation: Mapping[str, Any], *, folders: Collection[str]) -> Iterator[str]:
+def _damage(observation: Observation, *, folders: Collection[str]) -> Iterator[str]:
     for name, one in observation["components"].items():
         yield from (f"{path} {'was changed' if observation['files'].get(path) else 'is missing'}" for path in one.get("altered", ()))
         if one["unit"]["active"] == "active" and not one["unit"]["static"] and not one["unit"]["enabled"]:
@@ -355,7 +359,7 @@ def _damage(observation: Mapping[str, Any], *, folders: Collection[str]) -> Iter
     yield from (f"{path} is missing" for path in observation["missing_artifacts"] if path.rpartition("/")[0] in folders)
 
 
-def _should_run(unit: Mapping[str, Any]) -> bool:
+def _should_run(unit: Unit) -> bool:
     """Whether a unit should run all the time. A static one is started by a timer, so only its failure matters."""
     return not unit["static"] or unit["active"] == "failed"
 

@@ -10,6 +10,9 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import preflight
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._pod_network import NODE_SETTINGS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._immutable import SETTINGS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, Facts, Finding
 from tests import observations
 
 REQUIREMENTS = {"clock_skew": 5, "free_space": 0, "features": [], "cgroup_v1": False, "firewall_configured": False}
@@ -35,9 +38,13 @@ def host(name: str, *, version: str = "1.36.4", run: str = "7", **variables: Any
     return {"ansible_facts": {"host_observation": {**observation, **variables.pop("observed", {})}}, **variables}
 
 
-def findings(hosts: dict[str, Any], *, minor: bool = False) -> list[str]:
+def about_versions(hosts: dict[str, Any], *, minor: bool = False, topology: dict[str, Any] = TOPOLOGY) -> list[Finding]:
+    return _checks.findings(Facts(topology, {}, version_change=preflight.version_change(topology, hosts, minor=minor)))
+
+
+def findings(hosts: dict[str, Any], **arguments: Any) -> list[str]:
     """The errors, without their first line."""
-    return preflight.version_findings(TOPOLOGY, hosts, minor=minor)[0][1:]
+    return _checks.lines(about_versions(hosts, **arguments), ERROR)[1:]
 
 
 def test_only_versions_observed_in_this_run_are_checked() -> None:
@@ -45,7 +52,7 @@ def test_only_versions_observed_in_this_run_are_checked() -> None:
     assert "kubelet 1.33.1" in found[0]
     assert found[-1] == "kubelet 1.33.1 runs, 1.37.1 is wanted (on w1)."
     other_run = {"m1": host("m1", version="1.37.1"), "w1": host("w1", version="1.33.1", run="6")}
-    assert preflight.version_findings(TOPOLOGY, other_run, minor=False) == ([], [])
+    assert about_versions(other_run) == []
 
 
 def test_registered_result_may_come_from_any_host() -> None:
@@ -58,12 +65,7 @@ def test_node_is_found_under_its_name_in_kubernetes() -> None:
     topology = {**TOPOLOGY, "hosts": {"m1": {}, "Worker_1": {}}}
     cluster = {"servers": {}, "nodes": [{"name": "worker-1", "version": "v1.36.4", "ready": False, "reason": "NetworkNotReady"}]}
     hosts = {"m1": host("m1", upgrade_cluster=cluster), "Worker_1": host("w1")}
-    assert preflight.version_findings(topology, hosts, minor=True)[0][1].startswith("The node Worker_1 is not ready")
-
-
-def test_errors_of_many_hosts_fit_on_a_screen() -> None:
-    found = {preflight.Finding(f"It has 10.0.{number}.1", stops=True): [f"w{number}"] for number in range(200)}
-    assert preflight.lines(found, stops=True)[29:] == ["w29: It has 10.0.29.1", "... and 170 more."]
+    assert findings(hosts, minor=True, topology=topology)[0].startswith("The node Worker_1 is not ready")
 
 
 def test_versions_of_other_hosts_are_ignored_without_an_upgrade() -> None:
@@ -82,7 +84,7 @@ OBSERVED: dict[str, Any] = {
     "unmanaged_services": [],
     "kernel": {"cgroup": 2, "modules": True, "features": {}, "memory": 4 << 30, "memory_cgroup": True},
     "contents": {
-        preflight.SETTINGS: '{"cluster_domain": "cluster.local"}',
+        SETTINGS: '{"cluster_domain": "cluster.local"}',
         NODE_SETTINGS: '{"Network": "10.244.0.0/16", "Backend": {"Type": "vxlan"}}',
     },
 }
@@ -151,8 +153,8 @@ def test_errors_of_hosts(topology: dict[str, Any], network: dict[str, Any], w1: 
     "contents",
     [
         pytest.param({}, id="new host"),
-        pytest.param({preflight.SETTINGS: "{", NODE_SETTINGS: "{"}, id="damaged files"),
-        pytest.param({preflight.SETTINGS: "5", NODE_SETTINGS: "5"}, id="files with other content"),
+        pytest.param({SETTINGS: "{", NODE_SETTINGS: "{"}, id="damaged files"),
+        pytest.param({SETTINGS: "5", NODE_SETTINGS: "5"}, id="files with other content"),
     ],
 )
 def test_missing_or_damaged_settings_are_not_compared(contents: dict[str, str]) -> None:

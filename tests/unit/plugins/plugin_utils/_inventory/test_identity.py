@@ -25,17 +25,3 @@ def test_machine_that_is_another_host_of_the_inventory():
     hosts = {"M1": {"name": "m1"}, "w1": {"name": "w1"}, "w2": {"name": "w2"}}
     identities = {"M1": _identity.Identity("m1"), "w1": _identity.Identity("m1"), "w2": _identity.Identity("other")}
     assert [line.partition(".")[0] for line in _identity.confusions(hosts, identities)] == ["w1: This machine was built as M1"]
-
-
-@pytest.mark.parametrize(
-    ("name", "etcd", "expected"),
-    [
-        pytest.param("m1", {"elsewhere": []}, [], id="the same"),
-        pytest.param("m2", None, ["built as m1"], id="renamed"),
-        pytest.param("m1", {"elsewhere": ["/var/lib/etcd"]}, ["data in /var/lib/etcd"], id="other directory"),
-    ],
-)
-def test_what_cannot_change(name, etcd, expected):
-    found = list(_identity.problems({"name": name}, {**observations.built_as("m1", "192.0.2.1"), "etcd": etcd}))
-    assert len(found) == len(expected)
-    assert all(part in problem for part, problem in zip(expected, found))

@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 import dataclasses
-import json
 
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _scale, _topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness
 from tests.unit.plugins.plugin_utils._inventory.test_topology import fact, inventory
 
 NEW, OLD = _scale.Scale(local_etcd=True, nftables=True, policies=True), _scale.Scale()
@@ -34,8 +32,8 @@ OWN = {"cluster_network": "none", "cluster_kube_proxy": False}
 )
 def test_components_of_a_master(scale, settings, expected):
     found = _topology.topology(dataclasses.replace(inventory(**settings), scale=scale))
-    assert OPTIONAL.intersection(_component_table.on_host(found.hosts["m1"].kinds)) == expected
-    assert found.network.proxy_mode == ("nftables" if scale is NEW else "iptables")
+    assert OPTIONAL.intersection(_component_table.on_host(found["hosts"]["m1"]["kinds"])) == expected
+    assert found["network"]["proxy_mode"] == ("nftables" if scale is NEW else "iptables")
 
 
 def test_replaced_programs_are_not_downloaded():
@@ -51,10 +49,3 @@ def test_virtual_address_is_in_the_certificates(endpoint, url):
     api = fact(cluster_api_virtual_address="192.0.2.5", cluster_api_endpoint=endpoint)["api"]
     assert (api["endpoint"], api["virtual_router_id"]) == (url, 5)
     assert "192.0.2.5" in api["addresses"]
-
-
-def test_network_cannot_change_in_either_direction():
-    usual, own = fact()["fixed_settings"], fact(**OWN)["fixed_settings"]
-    assert _fitness.setting_changes(own, recorded="") == []
-    assert _fitness.setting_changes(own, recorded=json.dumps(usual)) == ["cluster_network from flannel to none"]
-    assert _fitness.setting_changes(usual, recorded=json.dumps(own)) == ["cluster_network from none to flannel"]

@@ -73,7 +73,7 @@ def test_incomplete_change_of_the_inventory_is_a_problem(groups: dict[str, str],
 
 
 def test_topology_contains_the_spare_instead_of_the_old_member() -> None:
-    fact = topology(inventory({"etcd": "e1 e2 e3", "etcd_spares": "s1 s2"})).as_fact()
+    fact = topology(inventory({"etcd": "e1 e2 e3", "etcd_spares": "s1 s2"}))
     assert (fact["etcd"], fact["etcd_spares"], fact["etcd_replaced"]) == (["e1", "e3", "s1"], ["s2"], {"e2": "s1"})
     assert fact["hosts"]["s1"]["kinds"] == ["etcd"]
     assert "e2" not in fact["hosts"]
@@ -82,7 +82,7 @@ def test_topology_contains_the_spare_instead_of_the_old_member() -> None:
 def test_master_remains_a_master_after_the_replacement_of_its_member() -> None:
     known = inventory({"masters": "e1 e2 e3", "etcd_spares": "s1"})
     assert list(_group_checks.problems(known)) == []
-    fact = topology(known).as_fact()
+    fact = topology(known)
     assert (fact["etcd"], fact["masters"]) == (["e1", "e3", "s1"], ["e1", "e2", "e3"])
     assert fact["hosts"]["e2"]["kinds"] == ["master", "node"]
 

@@ -9,8 +9,10 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation_shape
 from tests.defaults import DEFAULTS
 
 HOST_DEFAULTS: dict[str, Any] = {
@@ -38,7 +40,7 @@ def inventory(groups: dict[str, list[str]] | None = None, *, hosts: dict[str, di
 def fact(*args: Any, **settings: Any) -> dict[str, Any]:
     cluster = inventory(*args, **settings)
     assert list(_topology.problems(cluster)) == []
-    return _topology.topology(cluster).as_fact()
+    return _topology.topology(cluster)
 
 
 def test_enabled_options_are_kinds_of_a_host() -> None:
@@ -281,8 +283,8 @@ def test_etcd_quota_has_a_maximum(quota: int) -> None:
 def test_flannel_store_must_be_the_same_for_all_nodes() -> None:
     [problem] = _topology.problems(inventory(hosts={"w1": {"flannel_store": "etcd"}}))
     assert problem.what.startswith("flannel_store is not the same for all nodes (w1: etcd; ")
-    assert _topology.topology(inventory(flannel_store="etcd")).flannel_store == "etcd"
-    assert _topology.topology(inventory()).flannel_store == "kubernetes"
+    assert _topology.topology(inventory(flannel_store="etcd"))["flannel_store"] == "etcd"
+    assert _topology.topology(inventory())["flannel_store"] == "kubernetes"
 
 
 def test_fixed_settings() -> None:
@@ -351,9 +353,7 @@ def test_leaving_hosts_are_listed_separately_with_their_addresses() -> None:
 )
 def test_api_is_reached_from_outside_as_ansible_reaches_the_master(connection: str, outside: str) -> None:
     cluster = inventory({"masters": ["M_1"], "workers": ["M_1"]})
-    result = _topology.topology(
-        dataclasses.replace(cluster, connections={"M_1": connection}, found_addresses={"M_1": "10.0.0.5"})
-    ).as_fact()
+    result = _topology.topology(dataclasses.replace(cluster, connections={"M_1": connection}, found_addresses={"M_1": "10.0.0.5"}))
     api = result["api"]
     assert (api["endpoint"], api["servers"]) == (f"https://{outside or '10.0.0.5'}:6443", {"M_1": "https://10.0.0.5:6443"})
     assert (connection.lower() in [*api["names"], *api["addresses"]]) == (bool(outside) or connection == "127.0.0.1")
@@ -387,4 +387,11 @@ def test_domain_as_the_name_of_the_cluster_leads_to_its_variable():
     ids=str,
 )
 def test_room_of_the_pod_network(settings, room):
-    assert _topology.topology(inventory(**settings)).room_for_nodes == room
+    assert _topology.topology(inventory(**settings))["room_for_nodes"] == room
+
+
+def test_fact_has_its_type() -> None:
+    """mypy does not see the values of variables, and those that come from the classes Scale and Pool."""
+    found = fact(cluster_pools={"web": {"network": "10.0.1.0/24", "maximum": 20}})
+    assert found["pools"]
+    assert list(_observation_shape.of_type(Topology)("topology", found)) == []

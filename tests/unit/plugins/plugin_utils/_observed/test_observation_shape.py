@@ -64,6 +64,8 @@ def test_complete_observation_is_valid() -> None:
     ("path", "value", "expected"),
     [
         pytest.param(["clock"], float("nan"), "observation.clock is no number", id="NaN as a number"),
+        pytest.param(["clock"], 10**400, "observation.clock is no number", id="number that is too large"),
+        pytest.param(["kernel", "memory"], 1.5, "observation.kernel.memory is no whole number", id="fraction"),
         pytest.param(["clock"], True, "observation.clock is no number", id="Boolean as a number"),
         pytest.param(["components"], ["kubelet"], "observation.components is no mapping of names", id="list as a mapping"),
         pytest.param(["components", "kubelet", "unit"], {}, "observation.components['kubelet'].active is missing", id="empty unit"),

@@ -26,8 +26,17 @@ FIT: dict[str, Any] = {
 }
 
 
-def problems(observation: dict[str, Any], *, kinds: tuple[str, ...] = ("node", "worker", "containerd")) -> list[str]:
-    return _fitness.problems(observation, kinds=kinds, clock_skew=5, free_space=4 * GIB, features=["overlay", "/proc/sys/net/bridge"])
+REQUIREMENTS = {
+    "clock_skew": 5,
+    "free_space": 4 * GIB,
+    "features": ["overlay", "/proc/sys/net/bridge"],
+    "cgroup_v1": False,
+    "firewall_configured": False,
+}
+
+
+def problems(observation: dict[str, Any], *, kinds: tuple[str, ...] = ("node", "worker", "containerd"), **required: Any) -> list[str]:
+    return [one.text for one in _fitness.findings(observation, kinds=kinds, requirements={**REQUIREMENTS, **required})]
 
 
 def fit_host_except(**sections: Any) -> dict[str, Any]:
@@ -169,9 +178,9 @@ def test_all_problems_are_reported() -> None:
 
 def test_firewalld_is_accepted_with_a_setting() -> None:
     observation = fit_host_except(unmanaged_services=["firewalld"])
-    assert _fitness.problems(observation, kinds=["node"], clock_skew=5, free_space=0, features=[], firewall_configured=True) == []
+    assert problems(observation, firewall_configured=True) == []
 
 
 def test_cgroup_v1_is_allowed_without_pods_or_if_accepted() -> None:
     assert problems(OLD_CGROUPS, kinds=("etcd_spare",)) == []
-    assert _fitness.problems(OLD_CGROUPS, kinds=["node"], clock_skew=5, free_space=0, features=[], cgroup_v1=True) == []
+    assert problems(OLD_CGROUPS, cgroup_v1=True) == []

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _network_findings
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, WARNING, Facts, on_each_host
 from tests import observations
 from tests.unit.plugins.plugin_utils._inventory.test_network_checks import DUAL
 from tests.unit.plugins.plugin_utils._inventory.test_topology import fact
@@ -12,10 +13,13 @@ from tests.unit.plugins.plugin_utils._inventory.test_topology import fact
 VIRTUAL = {"cluster_api_virtual_address": "192.0.2.5"}
 FREE = {"links": ["eth0"], "managed": False, "owner": ""}
 IPV6 = {"addresses": {"2001:db8::11": "eth0"}, "advertised": []}
+OF_HOSTS = on_each_host(
+    _network_findings.check_kernel, _network_findings.check_proxy, _network_findings.check_engine, _network_findings.check_ipv6
+)
 
 
 def observed(*addresses, **network):
-    return {"system": observations.system(*addresses or ["192.0.2.11"]), "components": {}, "network": network}
+    return {"system": observations.system(*addresses or ["192.0.2.11"]), "components": {}, "network": {"abilities": {}, **network}}
 
 
 @pytest.mark.parametrize(
@@ -39,8 +43,9 @@ def observed(*addresses, **network):
     ],
 )
 def test_findings_about_a_master(settings, observation, words):
-    found = [(one.stops, words in one.text) for _name, one in _network_findings.findings(fact(**settings), {"m1": observation})]
-    assert found == ([(True, True)] if words else [])
+    facts = Facts(fact(**settings), {"m1": observation})
+    found = [(one.severity, one.hosts, words in one.text) for one in (*OF_HOSTS(facts), *_network_findings.check_virtual_address(facts))]
+    assert found == ([(ERROR, ("m1",), True)] if words else [])
 
 
 def test_new_master_may_find_the_address_on_another_one():
@@ -48,7 +53,7 @@ def test_new_master_may_find_the_address_on_another_one():
         "m1": observed(virtual_address={**FREE, "owner": "02:00:00:00:00:01"}),
         "m2": observed("192.0.2.12", virtual_address={**FREE, "managed": True}),
     }
-    assert list(_network_findings.findings(fact(**VIRTUAL), masters)) == []
+    assert list(_network_findings.check_virtual_address(Facts(fact(**VIRTUAL), masters))) == []
 
 
 @pytest.mark.parametrize(
@@ -64,5 +69,5 @@ def test_new_master_may_find_the_address_on_another_one():
     ids=str,
 )
 def test_policies_without_effect_are_named(settings, lister, warns):
-    warnings, _notes = _network_findings.policy_notes(fact(**settings), {lister: observed(policies=["shop/deny"])})
-    assert ["shop/deny" in line for line in warnings] == [True] * warns
+    found = _network_findings.check_policies(Facts(fact(**settings), {lister: observed(policies=["shop/deny"])}))
+    assert ["shop/deny" in one.text for one in found if one.severity is WARNING] == [True] * warns

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _system_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, WARNING, Facts, on_each_host
 from tests import observations
 
 ADDRESS = "192.0.2.1"
@@ -22,7 +22,8 @@ def findings(system, *, observed=None, configured=False, kinds=tuple(KINDS), plu
     }
     empty = {"components": {}, "certificates": {}, "unmanaged_services": []}
     observation = {**empty, **(observed or {}), "system": {**observations.system(ADDRESS), **system}}
-    return _system_checks.findings(host, observation, api={"port": 6443, "balanced": False}, plugin=_network.PLUGINS[plugin])
+    topology = {"hosts": {"m1": host}, "api": {"port": 6443, "balanced": False}, "network": {"plugin": plugin}}
+    return list(on_each_host(_system_checks.check)(Facts(topology, {"m1": observation})))
 
 
 def folder(path, **changes):
@@ -62,7 +63,7 @@ LOCAL_RESOLVER = {"resolver": {"path": "/etc/resolv.conf", "loopback": "127.0.0.
 )
 def test_error_on_a_new_host_is_a_warning_on_a_running_one(system, cause):
     [new], [running] = findings(system), findings(system, observed=RUNNING)
-    assert (cause in new.text, new.stops, running.text, running.stops) == (True, True, new.text, False)
+    assert (cause in new.text, new.severity, running.text, running.severity) == (True, ERROR, new.text, WARNING)
 
 
 @pytest.mark.parametrize(
@@ -88,16 +89,16 @@ def test_ordinary_host(system, arguments):
 
 def test_all_findings_come_at_once():
     found = findings({**listener(6443), **LOCAL_RESOLVER, "glibc": "2.31", "firewall": "ufw"})
-    assert [one.stops for one in found] == [True] * 4
+    assert [one.severity for one in found] == [ERROR] * 4
 
 
 def test_taken_port_stops_a_worker_that_becomes_a_master():
     [found] = findings(listener(6443), observed=observations.built_as("w1", ADDRESS))
-    assert (found.stops, "port 6443 is in use" in found.text) == (True, True)
+    assert (found.severity, "port 6443 is in use" in found.text) == (ERROR, True)
 
 
 def test_old_glibc_may_suit_another_build():
-    assert [one.stops for one in findings({"glibc": "2.31"}, own_programs=True)] == [False]
+    assert [one.severity for one in findings({"glibc": "2.31"}, own_programs=True)] == [WARNING]
 
 
 def test_texts_of_a_host_cannot_control_the_terminal():

@@ -25,7 +25,7 @@ def make_keys(store):
 def topology(store, **settings):
     found, problems = _scale_record.with_scale(inventory(**settings), store)
     assert problems == []
-    return _topology.topology(found).as_fact()
+    return _topology.topology(found)
 
 
 @pytest.mark.parametrize(
@@ -110,7 +110,7 @@ def test_only_a_new_cluster_gets_what_its_kernels_can_do(store, is_new, abilitie
     if not is_new:
         make_keys(store)
     found, _problems = _scale_record.with_scale(inventory(), store, abilities=abilities)
-    _scale_record.record(store, _topology.topology(found).as_fact(), apply=True)
+    _scale_record.record(store, _topology.topology(found), apply=True)
     make_keys(store)
     later = topology(store)["scale"]
     assert [name for name in ("local_etcd", "nftables", "policies") if later[name]] == (["local_etcd", *abilities] if is_new else [])

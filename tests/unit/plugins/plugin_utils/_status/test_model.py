@@ -145,7 +145,7 @@ def test_what_was_taken_from_a_host() -> None:
         "components": {"flanneld": {"unit": unit, "altered": ["/etc/a", "/etc/b"], "drift": ["the interface\x1b is down"]}},
         "files": {"/etc/a": None, "/etc/b": {"digest": "1"}},
         "missing_artifacts": ["/opt/c", "/opt/former/c"],
-        "pod_network": {"subnet": "10.244.1.0/24", "stale": "", "silent": ["10.244.2.0/24"]},
+        "pod_network": {"subnet": "10.244.1.0/24", "stale": "", "silent": ["10.244.2.0/24"], "confined": False},
         "certificates": {},
         "reboot": None,
         "space": {},

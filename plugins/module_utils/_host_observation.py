@@ -1,0 +1,244 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the type of the fact C(host_observation). The control node validates what hosts return against it.
+
+Code for hosts imports it only for type checking. A key that may be absent is in a class with C(total=False), because Python 3.9 has no NotRequired.
+Times are seconds since the epoch, sizes are bytes, and digests are SHA-256 in hexadecimal.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any, TypedDict
+
+
+class Platform(TypedDict):
+    architecture: str  # as Go names it
+    kernel: str
+    python: str
+    hostname: str
+    system: str  # such as "debian 12"
+
+
+class Kernel(TypedDict):
+    features: dict[str, bool]
+    modules: bool  # whether it can load any
+    cgroup: int  # the version
+    swap: bool
+    memory: int
+    memory_cgroup: bool
+
+
+class Listener(TypedDict):
+    protocol: str
+    address: str
+    port: int
+
+
+class Resolver(TypedDict):
+    path: str  # of the file with the name servers for pods
+    loopback: str  # its first server that pods cannot reach; empty if there is none
+
+
+class Cni(TypedDict):
+    path: str
+    types: list[str]
+
+
+class Folder(TypedDict):
+    """What could keep a user from using a directory, which need not exist yet. The last three are parts of its path, or empty."""
+
+    real: str  # its path without links
+    options: list[str]  # noexec and ro of its file system
+    broken: str  # is no directory, such as a link to nothing
+    closed: str  # the user cannot enter it
+    unmounted: str  # is in /etc/fstab, but not mounted
+
+
+class System(TypedDict):
+    """What the operating system and other software have set up."""
+
+    addresses: dict[str, str]  # the interface of each IPv4 address
+    login_address: str  # at which SSH has arrived
+    listeners: list[Listener]
+    resolver: Resolver
+    cni: Cni | None  # the configuration that new pods would use
+    unloadable_modules: dict[str, str]  # absent, forbidden or locked
+    firewall: str  # ufw, iptables or nftables; empty if none blocks connections
+    lacks_apparmor_parser: bool
+    glibc: str
+    folders: dict[str, Folder]
+
+
+class File(TypedDict):
+    digest: str
+    mode: str
+    owner: str
+    group: str
+    changed: float
+
+
+class Unit(TypedDict):
+    active: str  # ActiveState
+    enabled: bool
+    static: bool  # a timer starts it
+    invocation: str
+    process: bool
+    program: str
+    inputs: str  # the digest that it was started with
+    started: float
+
+
+class _Component(TypedDict):
+    unit: Unit
+    directories: dict[str, Sequence[str] | None]  # mode, owner and group
+    users: dict[str, bool]
+    recorded: list[str]  # paths of its files
+    replaced: str  # the invocation that an unfinished restart was going to end
+    reloaded: str  # the digest of its last reload
+
+
+class Component(_Component, total=False):
+    named_keys: list[str]  # keys and CA bundles that its files name
+    altered: list[str]  # files that somebody has changed or deleted
+    drift: list[str]  # effects of its start that something has undone
+
+
+class Certificate(TypedDict):
+    pem: str | None
+    key: str  # the path
+    key_matches: bool
+    public_key: str
+    authority: str
+
+
+class _Member(TypedDict):
+    free: float
+    trouble: str | None  # as the member reports it; empty if it is healthy, None if it does not answer
+    quorum: bool
+    cluster: str | None  # the ID in its write-ahead log
+
+
+class _Etcd(_Member):
+    member: str | None  # the ID in its write-ahead log
+    sd_card: bool
+
+
+class Etcd(_Etcd, total=False):
+    snapshot: str | None  # the newest file of its timer, only for the playbook status
+    elsewhere: list[str]  # former directories that still have its data
+
+
+class EtcdEvents(_Member):
+    data: bool
+    percent: float  # size of the database, of the quota
+
+
+class Ipv6(TypedDict):
+    addresses: dict[str, str]  # the interface of each global address
+    advertised: list[str]  # interfaces that would lose their routes if the kernel forwards packets
+
+
+class VirtualAddress(TypedDict):
+    links: list[str]  # Ethernet interfaces whose network has it
+    managed: bool  # whether this host is set up for it
+    owner: str  # otherwise, who answers for it
+
+
+class _Network(TypedDict):
+    abilities: dict[str, str | None]  # why the kernel lacks each; empty if it has it, None if nothing tells
+
+
+class Network(_Network, total=False):
+    """It has only what the host was asked for."""
+
+    ipv6: Ipv6
+    policies: list[str] | None  # NAMESPACE/NAME of each NetworkPolicy; None without an answer
+    virtual_address: VirtualAddress
+
+
+class PodNetwork(TypedDict):
+    subnet: str
+    stale: str  # why its pods need new addresses
+    silent: list[str]  # subnets of nodes that do not answer, only for the playbook status
+    confined: bool  # nodes answer the host, but none of its pods
+
+
+class NodeMetadata(TypedDict):
+    name: str
+    labels: dict[str, str] | None
+    annotations: dict[str, str] | None
+
+
+class _NodeSpec(TypedDict):
+    taints: list[dict[str, str | None]] | None
+    unschedulable: bool | None
+
+
+class NodeSpec(_NodeSpec, total=False):
+    podCIDR: str | None
+    providerID: str | None
+
+
+class NodeStatus(TypedDict):
+    conditions: list[dict[str, str | None]] | None
+    nodeInfo: dict[str, Any] | None
+
+
+class Node(TypedDict):
+    metadata: NodeMetadata
+    spec: NodeSpec
+    status: NodeStatus
+
+
+class Reboot(TypedDict):
+    reasons: list[str]
+    planned: bool  # a run was interrupted before the reboot
+    rebooted: bool  # a run was interrupted after it
+    boot: str  # changes with each boot
+
+
+class Restart(TypedDict):
+    at: float
+    seconds: float  # for how long it was down
+
+
+class Sections(TypedDict, total=False):
+    """The module host_facts returns all but the last three. A module that changes a host returns what it has changed, and its action merges that in."""
+
+    platform: Platform
+    compressions: list[str]  # how data for the host may be compressed
+    commands: dict[str, str | None]  # the path of each
+    kernel: Kernel
+    system: System
+    space: dict[str, float]  # what is free below each path
+    probes: dict[str, str]  # whether each path is absent, empty or filled
+    contents: dict[str, str | None]  # small files by path
+    files: dict[str, File | None]  # managed and watched paths
+    components: dict[str, Component]  # those that have a record on the host
+    unmanaged_services: list[str]  # running services with the names of components, which somebody else has installed
+    certificates: dict[str, Certificate]  # by path
+    artifacts: dict[str, str]  # the digest of each installed program, by path
+    missing_artifacts: list[str]
+    etcd: Etcd | None  # None if the host is no member
+    node: Node | None  # None without an answer of the API
+    pod_network: PodNetwork | None  # None if the host has no subnet
+    objects: dict[str, str | None] | None  # digests of what this master has applied, each None if the API has something else
+    reboot: Reboot | None  # None in most playbooks
+    etcd_events: EtcdEvents  # only on members of the etcd for Events
+    network: Network  # only on request
+    restarts: dict[str, Restart]  # what this run has restarted
+
+
+class Report(Sections, total=False):
+    """What a host returns."""
+
+    clock: float
+
+
+class Observation(Sections, total=False):
+    """The fact. It is empty for a host that this run has not observed."""
+
+    run: str  # as in the topology
+    clock_skew: float  # seconds that the clock of the host is ahead

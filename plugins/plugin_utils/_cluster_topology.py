@@ -1,0 +1,211 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the type of the fact C(cluster_topology), which is the same on every host, and how a task reads it.
+
+Hosts have their names of the inventory, and lists of hosts are sorted.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, TypedDict, cast
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+
+FACT = "cluster_topology"
+
+
+class Requirements(TypedDict):
+    """What a host needs to be part of the cluster."""
+
+    clock_skew: float  # maximum difference to the clock of the control node, in seconds
+    free_space: int  # bytes that a new host needs in /opt and /var/lib
+    features: list[str]  # of the kernel, see host_facts
+    cgroup_v1: bool  # whether kubelet is configured to accept these. Since Kubernetes 1.35 it refuses them by default
+    firewall_configured: bool  # whether the inventory says what to do with a firewall
+
+
+class Expectations(TypedDict):
+    """What the inventory expects of the operating system of a host, and what it settles by itself."""
+
+    modules: list[str]  # that the kernel has to load
+    programs_directory: str  # cluster_binaries_directory
+    moved_ports: list[int]  # default ports that the host does not use
+    own_resolver: bool  # whether the inventory names the file with the name servers of pods
+    own_programs: bool  # whether containerd may be another build than the official one
+    abilities: dict[str, bool]  # what its kernel is asked for, and whether it needs that
+
+
+class Host(TypedDict):
+    """A host of the cluster. Its kinds are:
+
+    - etcd, etcd_events, etcd_spare, master, worker, and node for any master or worker
+    - the container runtime of a node: containerd, crio or docker
+    - each option of the role node that turns a component on, such as node_metrics
+    - on masters, metrics_server with addons_metrics_server, and pool_approver if the cluster has pools
+    - from the network: network_policy, virtual_address and etcd_balancer. own_network and own_proxy take away the components that name them in C(unless)
+    """
+
+    name: str  # of its Node and in certificates. Its member of etcd has the name of the inventory
+    address: str  # for other hosts; empty until a run has found it
+    address_ipv6: str  # empty unless the cluster is dual-stack
+    address_is_set: bool  # whether the address is its node_address
+    outside: str  # another address or a DNS name at which the control node reaches it; empty if there is none
+    peer_url: str  # of etcd. Every host has one, because a spare or a former member needs it too
+    kinds: list[str]
+    zone: str
+    region: str
+    labels: dict[str, str]
+    taints: list[str]
+    requirements: Requirements
+    expects: Expectations
+
+
+class Api(TypedDict):
+    port: int  # of each API server
+    local: str  # URL for the components of a node: its load balancer, or the endpoint of the user
+    balanced: bool  # whether each node has a load balancer
+    endpoint: str  # URL for people: cluster_api_endpoint, the virtual address, or the first master
+    has_own_endpoint: bool  # whether cluster_api_endpoint or the virtual address is set
+    virtual_address: str  # empty if there is none
+    virtual_router_id: int
+    servers: dict[str, str]  # URL of the API server of each master
+    names: list[str]  # in the certificates of all API servers
+    addresses: list[str]  # likewise
+
+
+class Network(TypedDict):
+    plugin: str  # cluster_network
+    is_own: bool  # whether the user brings the CNI
+    store: str  # who assigns the subnets of nodes, kubernetes or etcd; empty for a CNI of the user
+    components: list[str]  # the units of the pod network and of its policies
+    pki_kinds: list[str]  # the rows that nodes get from the tables of certificates and CA bundles, besides those of their kinds
+    cni_directories: list[str]  # where runtimes look for plugins. Old ones of add-ons must not replace ours, so their folder is last
+    ready_path: str  # the default of workers_network_ready_path
+    pods: list[str]  # the network of each address family, IPv4 first
+    services: list[str]  # likewise
+    dns: list[str]  # the address of the DNS Service in each
+    proxy_mode: str  # what auto means in workers_kube_proxy_mode
+    policy: str  # cluster_network_policy
+    policy_fails_open: bool  # whether connections are allowed while the policy engine is down
+    node_kinds: list[str]  # the kinds that nodes have because of these choices
+
+
+class Ipv4Networks(TypedDict):
+    pods: str
+    services: str
+
+
+class ClusterIps(TypedDict):
+    api: str
+    dns: str
+
+
+class Pipeline(TypedDict):
+    """The variables cluster_plan_json and so on."""
+
+    json: str
+    markdown: str
+    fail_on_drift: bool
+    approved: str
+
+
+class Pool(TypedDict):
+    """An entry of cluster_pools with its defaults. Its settings are left out, because they may have secrets."""
+
+    names: str
+    network: str
+    maximum: int
+    labels: dict[str, str]
+    taints: list[str]
+    architectures: list[str]
+    name_command: str
+    token_version: int
+
+
+class Scale(TypedDict):
+    """The record pki/scale.json after this run. C(_inventory/_scale.py) explains it."""
+
+    size: int
+    without_pools: int
+    pod_network: str
+    events_by_size: bool
+    snapshots: bool
+    local_etcd: bool
+    nftables: bool
+    policies: bool
+
+
+class Remote(TypedDict, total=False):
+    """Empty without cluster_remote."""
+
+    path: str
+    owner: dict[str, Any]  # what this run would record there about its cluster
+    snapshot: str  # the name of the latest one
+    problem: str  # why it was not reached
+    has_newer_keys: bool
+
+
+class Topology(TypedDict):
+    """The fact."""
+
+    run: str  # the token of this run. An observation counts only if it has it
+    name: str  # cluster_name
+    domain: str  # cluster_domain
+    layout: str  # stacked if the masters are the members of etcd, otherwise external
+    is_new: bool  # whether pki has no keys yet
+    directory: str  # of the CAs, the lock, the records and the kubeconfig
+    inventory_directory: str  # the same, without cluster_state_directory
+    remote: Remote
+    hooks: dict[str, str]  # the tasks file of each hook that is set
+    pipeline: Pipeline
+
+    versions: dict[str, str]  # of each package, without a v
+    binaries: dict[str, str]  # the directory of each package on the hosts
+    images: dict[str, dict[str, str]]  # the reference of each image, by the value of artifacts_images
+    components: list[str]  # all units that the collection can install
+
+    api: Api
+    network: Network
+    networks: Ipv4Networks
+    services: ClusterIps
+    flannel_store: str  # the same as network.store
+    has_cloud_provider: bool
+    fixed_settings: dict[str, str]  # they cannot change in an existing cluster, and nodes keep a copy
+    scale: Scale
+    by_size: dict[str, Any]  # settings for this size, by the variable that overrides each
+    room_for_nodes: int  # subnets in the pod network; 0 if the settings do not tell
+
+    hosts: dict[str, Host]
+    has_found_addresses: bool  # whether node_addresses.txt or this run has any
+    in_use: list[str]  # all hosts but unused spares
+    masters: list[str]
+    workers: list[str]
+    nodes: list[str]  # masters and workers
+    pools: dict[str, Pool]
+    leaving: dict[str, Host]  # what the playbook remove removes. The kinds are those that each host loses
+    expelled: dict[str, str]  # hosts that API servers refuse, each with its line in expelled_hosts.txt
+
+    etcd: list[str]
+    etcd_urls: dict[str, str]  # for clients
+    etcd_initial_cluster: str
+    etcd_events_urls: dict[str, str]  # empty without a separate etcd for Events
+    etcd_events_initial_cluster: str
+    etcd_spares: list[str]  # hosts that may replace a member
+    etcd_replaced: dict[str, str]  # the spare of each replaced member
+
+
+def of(variables: Mapping[str, Any]) -> Topology:
+    """The fact in the variables of a task or a host."""
+    return cast(Topology, variables[FACT])
+
+
+def find(variables: Mapping[str, Any]) -> Topology | None:
+    """Like L(of), for plugins that also work in a play without the role cluster."""
+    return of(variables) if variables.get(FACT) else None
+
+
+def copy_of(variables: Mapping[str, Any]) -> Topology:
+    """Like L(of), without the types of Ansible."""
+    return cast(Topology, plain(of(variables)))

@@ -1,0 +1,76 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: finds what the inventory would change about a host or a cluster, although that cannot change in place."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_name
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _identity, _network
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, Facts, Finding
+
+SETTINGS = "/etc/kubernetes/cluster.json"
+
+
+def check_identity(facts: Facts, host: Host, observation: Observation) -> Iterator[Finding]:
+    """The name of a host, and the directories of its member. A restore gives etcd new data."""
+    name, etcd = _identity.of(observation).name, observation["etcd"]
+    if name and name != host["name"]:
+        yield Finding(
+            f"It was built as {show_name(name)}, and a name cannot change. Give it that name in the inventory again, or correct its ansible_host. "
+            "To rename it, remove it under its former name with the playbook remove first. If it is of another cluster, run reset with that inventory.",
+            ERROR,
+        )
+    if not facts.restores and etcd and (former := etcd.get("elsewhere")):
+        yield Finding(
+            f"Its member of etcd has its data in {one_line(' and '.join(former))}, where it would no longer look. Restore the former values of "
+            "etcd_data_directory and etcd_log_directory. To move the data, see docs/howto/maintain-etcd.md.",
+            ERROR,
+        )
+
+
+def check_settings(facts: Facts, _host: Host, observation: Observation) -> Iterator[Finding]:
+    fixed = facts.topology["fixed_settings"]
+    if facts.topology["is_new"]:
+        # If a host belongs to a cluster, the CAs are lost, and the pod network with them. The module authorities reports that.
+        fixed = {name: value for name, value in fixed.items() if name != "cluster_pod_network"}
+    if changes := setting_changes(fixed, recorded=observation["contents"].get(SETTINGS) or ""):
+        yield Finding(
+            f"The cluster was built with other settings: the inventory would change {', '.join(changes)}. Addresses and tokens of running pods and "
+            "Services would become invalid. Restore the former values, or build another cluster and move your workloads there.",
+            ERROR,
+        )
+
+
+def check_pod_network(facts: Facts, _host: Host, observation: Observation) -> Iterator[Finding]:
+    if not facts.topology["is_new"]:
+        plugin = _network.PLUGINS[facts.topology["network"]["plugin"]]
+        yield from (Finding(text, ERROR) for text in plugin.change_problems(facts.flannel_network, observation["contents"]))
+
+
+def setting_changes(settings: Mapping[str, Any], *, recorded: str) -> list[str]:
+    """How the settings differ from the recorded ones.
+
+    Args:
+        settings: the wanted settings.
+        recorded: the settings with which the host joined, as JSON. Empty for a new host. Invalid JSON is ignored.
+    """
+    try:
+        former = json.loads(recorded or "{}")
+    except (RecursionError, ValueError):
+        return []
+    if not isinstance(former, dict):
+        return []
+    if former:
+        former, settings = {**_network.UNRECORDED, **former}, {**_network.UNRECORDED, **settings}
+    return [
+        f"{name} from {former[name] or 'empty'} to {value or 'empty'}"
+        for name, value in settings.items()
+        if former.get(name, value) != value
+    ]

@@ -1,0 +1,88 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: what a check of the preflight gets, and what it yields."""
+
+from __future__ import annotations
+
+import dataclasses
+import enum
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import printable
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Topology
+
+
+class Severity(enum.Enum):
+    ERROR = enum.auto()  # stops the run
+    WARNING = enum.auto()
+    NOTE = enum.auto()
+
+
+ERROR, WARNING, NOTE = Severity.ERROR, Severity.WARNING, Severity.NOTE
+
+
+@dataclasses.dataclass(frozen=True)
+class Finding:
+    """A line for the user, with the remedy. It is printed after the names of its hosts. A finding about the whole cluster has none."""
+
+    text: str
+    severity: Severity
+    hosts: tuple[str, ...] = ()
+
+
+@dataclasses.dataclass(frozen=True)
+class VersionChange:
+    """What a run knows if a host runs another version than the wanted one.
+
+    Attributes:
+        observations: those of all hosts of the cluster that the run has observed.
+        cluster: the result of the module cluster_info; empty if it did not run.
+        etcd: the result of the module etcd_info; empty if it did not run.
+        minor: whether the playbook may change a minor version.
+    """
+
+    observations: Mapping[str, Observation]
+    cluster: Mapping[str, Any]
+    etcd: Mapping[str, Any]
+    minor: bool
+
+
+@dataclasses.dataclass(frozen=True)
+class Facts:
+    """What the checks judge.
+
+    Attributes:
+        topology: the cluster that the inventory describes.
+        observations: those of the hosts of the play.
+        flannel_network: the wanted configuration of flannel.
+        restores: whether the run restores a snapshot.
+        version_change: None if all hosts run the wanted versions.
+    """
+
+    topology: Topology
+    observations: Mapping[str, Observation]
+    flannel_network: Mapping[str, Any] = dataclasses.field(default_factory=dict)
+    restores: bool = False
+    version_change: VersionChange | None = None
+
+
+Check = Callable[[Facts], Iterable[Finding]]
+
+HostCheck = Callable[[Facts, Host, Observation], Iterable[Finding]]
+"""Judges one host. L(on_each_host) makes a check of it."""
+
+
+def on_each_host(*checks: HostCheck) -> Check:
+    """A check that runs these for each observed host, and names the host in their findings."""
+
+    def check_hosts(facts: Facts) -> Iterator[Finding]:
+        for name, observation in facts.observations.items():
+            host = facts.topology["hosts"][name]
+            for check in checks:
+                # The texts quote what the host has returned.
+                yield from (Finding(printable(one.text), one.severity, (name,)) for one in check(facts, host, observation))
+
+    return check_hosts
