@@ -171,6 +171,7 @@ class Topology(TypedDict):
     networks: Ipv4Networks
     services: ClusterIps
     flannel_store: str  # the same as network.store
+    cipher_suites: list[str]  # of all servers, for TLS 1.2
     has_cloud_provider: bool
     fixed_settings: dict[str, str]  # they cannot change in an existing cluster, and nodes keep a copy
     scale: Scale

@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import DATA_DIRECTORY, EVENTS_DIRECTORY
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
     address,
     closest,
@@ -61,8 +62,8 @@ def _events_problems(inventory: Inventory) -> Iterator[Problem]:
             remedy="Remove this flag, or set cluster_events_store to shared",
         )
     for host in inventory.etcd:
-        events = inventory.of(host, "etcd_events_directory", "/var/lib/etcd-events").rstrip("/")
-        data = inventory.of(host, "etcd_data_directory", "/var/lib/etcd").rstrip("/")
+        events = inventory.of(host, "etcd_events_directory", EVENTS_DIRECTORY).rstrip("/")
+        data = inventory.of(host, "etcd_data_directory", DATA_DIRECTORY).rstrip("/")
         if events in (data, inventory.of(host, "etcd_log_directory", "").rstrip("/")) or events.startswith(f"{data}/member"):
             yield Problem(
                 hosts=(host,),

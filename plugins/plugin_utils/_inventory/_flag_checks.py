@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import network, node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.module_utils._settings import merge
@@ -53,7 +54,6 @@ PROXY_READS = re.compile(r"config|hostname-override|v|vmodule|log.*|master|clean
 SCHEDULER_IGNORES = re.compile(r"kubeconfig|profiling|contention-profiling|kube-api-.*")
 
 LOOPBACK_TOO = ("0.0.0.0", "::", "127.0.0.1")  # noqa: S104 - compared only
-SECONDS = {"h": 3600, "m": 60, "s": 1, "ms": 0.001}
 
 
 def problems(inventory: Inventory) -> Iterator[Problem]:
@@ -236,7 +236,7 @@ def _controllers(host: _Host) -> Findings:
         yield from _unreachable(variable, port=flags.get("secure-port"), usual=HEALTH_PORTS[variable], address=flags.get("bind-address"))
     for place, flags in _elections(host):
         lease, renewal = flags["leader-elect-lease-duration"], flags["leader-elect-renew-deadline"]
-        if flags["leader-elect"] != "false" and _seconds(lease) <= _seconds(renewal):
+        if flags["leader-elect"] != "false" and _duration.seconds(lease) <= _duration.seconds(renewal):
             yield (
                 f"with {place}, the lease of the leader ({show(lease)}) is not longer than its renew deadline ({show(renewal)})",
                 "Set both, and make the lease the longer one",
@@ -254,10 +254,6 @@ def _elections(host: _Host) -> Iterator[tuple[str, dict[str, str]]]:
         (f"masters_scheduler_config or {SCHEDULER}", merge(ours, from_file, host.flags(SCHEDULER))),
     ):
         yield place, {flag: scalar(flags.get(flag, "")) or default for flag, default in of_kubernetes.items()}
-
-
-def _seconds(duration: str) -> float:
-    return sum(float(number) * SECONDS[unit] for number, unit in re.findall(r"(\d+(?:\.\d+)?)(ms|h|m|s)", duration))
 
 
 def _node(host: _Host) -> Findings:

@@ -50,6 +50,16 @@ LOOPBACK = "127.0.0.1"
 STACKED = "stacked"
 EXTERNAL = "external"
 
+CIPHER_SUITES = (
+    "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
+    "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
+    "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384",
+    "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",
+    "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
+    "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256",
+)
+"""A change, also of their order, restarts etcd, the control plane and all kubelets."""
+
 
 def problems(inventory: Inventory) -> Iterator[Problem]:
     """All errors in an inventory."""
@@ -94,6 +104,7 @@ def topology(
         binaries=binaries,
         images={name: image.references(versions[name]) for name, image in _version.IMAGES.items()},
         components=[component.name for component in _component_table.components()],
+        cipher_suites=list(CIPHER_SUITES),
         flannel_store=network["store"],
         fixed_settings={
             "cluster_domain": inventory.setting("cluster_domain"),

@@ -13,6 +13,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any, Callable
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._timer_plan import is_calendar
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import ipv6_network, is_path, network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
@@ -36,7 +37,6 @@ MAY_BE_EMPTY = ("etcd_log_directory", "node_firewall_networks", "workers_network
 
 _LARGEST = 2**63 - 1
 _WEEK = 7 * 24 * 3600
-_DURATION = re.compile(r"0|((\d+\.?\d*|\.\d+)(ns|us|µs|μs|ms|s|m|h))+", re.ASCII)
 _BATCH_SIZE = re.compile(r"[1-9]\d*|(?:[1-9]\d?|100)%", re.ASCII)
 _KERNEL_MODULE = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_-]*")
 # Some names contain the name of a network interface, which may have nearly any character.
@@ -156,7 +156,7 @@ RULES: Mapping[str, Rule] = {
     "masters_admission_plugins": _texts("a name of an admission plugin, such as AlwaysPullImages,", _ADMISSION_PLUGIN),
     "masters_pod_security_exempt_namespaces": _texts("a name of a namespace", _NAMESPACE),
     "masters_ready_timeout": _WAIT,
-    "masters_shutdown_delay": _texts("a duration, such as 3s or 1m30s,", _DURATION),
+    "masters_shutdown_delay": _texts("a duration, such as 3s or 1m30s,", _duration.PATTERN),
     "node_answer_timeout": _numbers("a number of seconds", 1),
     "node_clock_skew": _numbers("a number of seconds", 0.1),
     "node_firewall_networks": Rule(

@@ -12,6 +12,7 @@ import os
 from collections.abc import Callable
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import DATA_DIRECTORY, EVENTS_DIRECTORY
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import PLUGINS, VIRTUAL_ADDRESS_PACKAGES
 
@@ -62,7 +63,7 @@ def for_changes(topology: Topology, name: str, setting: Setting) -> dict[str, An
 
 def _node_and_member(topology: Topology, name: str, setting: Setting) -> dict[str, Any]:
     host, logs = topology["hosts"][name], setting("etcd_log_directory")
-    events = (setting("etcd_events_directory") or "/var/lib/etcd-events") if "etcd_events" in host["kinds"] else ""
+    events = (setting("etcd_events_directory") or EVENTS_DIRECTORY) if "etcd_events" in host["kinds"] else ""
     return {
         **({"network": network} if (network := _network(topology, host)) else {}),
         "node": {"name": host["name"], "server": topology["api"]["local"] if "node" in host["kinds"] else ""},
@@ -84,7 +85,7 @@ def _network(topology: Topology, host: Host) -> dict[str, Any]:
 
 
 def _data_directory(setting: Setting) -> str:
-    return str(setting("etcd_data_directory") or "/var/lib/etcd")
+    return str(setting("etcd_data_directory") or DATA_DIRECTORY)
 
 
 PURPOSES = {"changes": for_changes, "status": for_status}
