@@ -15,7 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError, Link, Pinned
 from ansible_collections.quorate.kubernetes.plugins.modules.artifacts import ARGUMENT_SPEC
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _groups, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _groups, _host_action, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver, Unresolved
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _programs
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
@@ -28,10 +28,8 @@ MODULE = "quorate.kubernetes.artifacts"
 class ActionModule(_host_action.HostAction):
     """Plan from the facts of the host. Send and install files only if some are missing."""
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
-        result: dict[str, Any] = super().run(tmp, task_vars)
-        result.update(changed=False, executions=0, plan=[])
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        result: dict[str, Any] = {"changed": False, "executions": 0, "plan": []}
         problems = _options.refusals(self._task.args, module="artifacts")
         settings = _arguments.validated(self, ARGUMENT_SPEC)
         try:
@@ -64,8 +62,6 @@ class ActionModule(_host_action.HostAction):
         problems += _space_problems(settings["destination"], observation.get("space") or {}, files)
         if problems:
             raise ArtifactError("\n".join(problems))
-        if notes := _preview.notes(task_vars):
-            _note(notes, files, new_links)
         if settings["state"] == "fetched" and settings["delivery"] == "push" and not check:
             resolver.cache.pack({entry.digest: entry.source for entry in files})
         if settings["state"] == "present" and result["plan"]:
@@ -73,6 +69,8 @@ class ActionModule(_host_action.HostAction):
             result["changed"] = True
             if not check:
                 self._install(settings, resolver, pinned=pinned, files=files, links=links, task_vars=task_vars, result=result)
+        if result["changed"] or self.notes.only_compares:
+            _note(self.notes, files, new_links)
 
     def _observe(
         self,
@@ -148,14 +146,14 @@ class ActionModule(_host_action.HostAction):
         return answer
 
 
-def _note(notes: _preview.Notes, files: Sequence[Pinned], links: Sequence[Link]) -> None:
+def _note(notes: _journal.Notes, files: Sequence[Pinned], links: Sequence[Link]) -> None:
     packages: dict[str, dict[str, str]] = {}
     for entry in files:
         packages.setdefault(f"{entry.artifact.package} {entry.artifact.version}", {})[entry.artifact.path] = entry.digest
     for name, digests in packages.items():
         unknown = [f"the digest of {path} is not known before the download" for path, digest in digests.items() if not digest]
         notes.add(kind="program", name=name, action="install", content=digests, details=unknown)
-        notes.predict(digests)
+        _preview.predict(notes.task, digests)
     if links:
         notes.add(kind="program", name="links", action="set", content=_plain(links), details=[link.path for link in links])
 

@@ -6,14 +6,13 @@
 from __future__ import annotations
 
 import hashlib
-from typing import Any, Optional
-
-from ansible.plugins.action import ActionBase
+from collections.abc import Mapping
+from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _denials
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
@@ -30,7 +29,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _x509,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory, _scale_record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file, _preview
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "allow_workspace": {"type": "bool", "default": False},
@@ -46,22 +44,13 @@ FACT = "pki_authorities"
 EMPTY_TOPOLOGY: dict[str, Any] = {"etcd": [], "hosts": {}}
 
 
-class ActionModule(ActionBase):
+class ActionModule(_base.LocalAction):
     """Create missing authorities. Fail if hosts have certificates of a missing one."""
 
-    _requires_connection = False
+    ARGUMENT_SPEC = ARGUMENT_SPEC
+    ERRORS = (_authority.AuthorityError, _x509.X509Error, _local.LocalError, _record.RecordError)
 
-    def run(self, tmp: Optional[str] = None, task_vars: Optional[dict[str, Any]] = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
-        result: dict[str, Any] = super().run(tmp, task_vars)
-        arguments = _arguments.validated(self, ARGUMENT_SPEC)
-        try:
-            result.update(self._work(arguments, task_vars))
-        except (_authority.AuthorityError, _x509.X509Error, _local.LocalError, _record.RecordError) as error:
-            result.update(failed=True, msg=str(error))
-        return _preview.unreported(result, task_vars)
-
-    def _work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
         settings = _authority_apply.Settings(passphrase=arguments["passphrase"], days=arguments["days"], key_type=arguments["key_type"])
         observed = _observation.of_hosts(arguments["hosts"], task_vars["hostvars"], run=_observation.run_of(task_vars))
@@ -92,12 +81,13 @@ class ActionModule(ActionBase):
         for step in () if self._task.check_mode else repair.steps.values():
             step.do()
         _memory.follow(store)
-        # What else changes in the folder is either no drift, or shows in the changes of hosts.
-        if notes := _preview.notes(task_vars):
-            for name in repair.steps:
-                notes.add(kind="authority", name=name, action="cross_sign", content=store.trusted(name), host=_plan_file.CLUSTER)
+        if own := [*recorded, *(step.words for step in steps)]:
+            self.notes.add(kind="folder", name=store.directory, action="write CAs and keys to", details=own, host=_journal.CONTROL_NODE)
+        # It shows in no change of a host, but it is drift.
+        for name in repair.steps:
+            self.notes.add(kind="authority", name=name, action="cross_sign", content=store.trusted(name), host=_journal.CLUSTER)
         warnings += filter(None, [*repair.warnings, repair.downtime])
-        words = [*recorded, *(step.words for step in (*steps, *repair.steps.values()))]
+        words = [*own, *(step.words for step in repair.steps.values())]
         return {
             "changed": bool(words),
             "plan": words,

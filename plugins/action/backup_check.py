@@ -12,7 +12,7 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _keys, _snapshot
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _generations
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
@@ -40,7 +40,7 @@ NOT_LATEST = (
 )
 
 
-class ActionModule(_decision.DecisionAction):
+class ActionModule(_base.LocalAction):
     """Say what the backup is worth."""
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
@@ -53,7 +53,7 @@ class ActionModule(_decision.DecisionAction):
         "snapshot": {"type": "path"},
     }
 
-    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         saved = "snapshot" if arguments["snapshot"] else "none"
         if arguments["passphrase"] and not _memory.read().checked:
             return {"backup": saved, "problem": NOT_CONFIRMED.format(**arguments)}
@@ -72,7 +72,7 @@ class ActionModule(_decision.DecisionAction):
             needs = _snapshot.needs(_snapshot.values(Path(arguments["snapshot"])))
             files = _saved_keys(arguments, topology)
         except (_archive.ArchiveError, _client.RemoteError, _local.LocalError, _snapshot.SnapshotError, OSError) as error:
-            raise _decision.Refused(f"The backup was not recorded, because it could not be checked. {error}") from error
+            raise _base.Refused(f"The backup was not recorded, because it could not be checked. {error}") from error
         search = _keys.find(needs, [_keys.Place(arguments["archive"], lambda: files)], passphrases=[arguments["pki_passphrase"]])
         if lost := [need for need in search.missing if need.provider == _encryption.SECRETBOX and not arguments["own_encryption"]]:
             details = {

@@ -5,12 +5,11 @@
 
 from __future__ import annotations
 
+import dataclasses
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _executions, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base, _executions, _host_action
 
 WITH_ACTION = ("command", "copy", "package", "reboot", "wait_for_connection")
 WITHOUT_ACTION = ("file", "lineinfile", "ping", "slurp", "systemd_service")
@@ -21,14 +20,13 @@ ARGUMENT_SPEC: dict[str, Any] = {
 }
 
 
-class ActionModule(ActionBase):
+class ActionModule(_base.Action):
     """Run the action that Ansible would run for the module."""
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
-        super().run(tmp, task_vars)
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         given = _arguments.validated(self, ARGUMENT_SPEC)
         module = f"ansible.builtin.{given['module']}"
+        self.notes.task = dataclasses.replace(self.notes.task, module=given["module"])
         plugin = module if given["module"] in WITH_ACTION else "ansible.builtin.normal"
         action = _ansible.other_action(self, plugin, module=module, arguments=given["arguments"])
         for kind in (_executions.MODULE, _executions.COMMAND):
@@ -38,5 +36,4 @@ class ActionModule(ActionBase):
             result = _host_action.connected(self, lambda: action.run(task_vars=variables), variables=variables)
         finally:
             action.cleanup()
-        _host_action.note_result(self, result, module=module, variables=variables)
         return _host_action.with_allowed_facts(result, facts=frozenset(), shared=bool(self._task.run_once))

@@ -10,12 +10,12 @@ import datetime
 import hashlib
 import time
 from collections.abc import Mapping, Sequence
-from typing import Any, Optional
+from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _certificate_plan, _denials
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _plan, _x509
@@ -35,9 +35,8 @@ class RemoteError(Exception):
 class ActionModule(_host_action.HostAction):
     """Plan from the facts of the host. Let the host create signing requests, sign them, and let the host install the result."""
 
-    def run(self, tmp: Optional[str] = None, task_vars: Optional[dict[str, Any]] = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
-        result: dict[str, Any] = super().run(tmp, task_vars)
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        result: dict[str, Any] = {}
         arguments = _arguments.validated(self, _certificate_plan.ARGUMENT_SPEC)
         self._executions = 0
         try:
@@ -51,7 +50,7 @@ class ActionModule(_host_action.HostAction):
         if "ansible_facts" in result:
             # The host lists all its certificates. Merging would keep the retired ones.
             result["ansible_facts"][_observation.FACT]["certificates"] = result["observation"]["certificates"]
-        return _preview.unreported(result, task_vars)
+        return result
 
     def _work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         certificates, trust = _model.parse(arguments["certificates"], arguments["trust"])
@@ -79,12 +78,12 @@ class ActionModule(_host_action.HostAction):
         words = [*map(str, steps), *retiring]
         report = {"changed": True, "plan": words, "diff": _diff.of_plan(words), **known}
         wanted = Wanted(certificates, trust, steps, retired)
-        if self._task.check_mode and (notes := _preview.notes(task_vars)):
-            _note(notes, wanted, store, retired=[path for path in retired if path in observation["certificates"]])
-            return report
-        if self._task.check_mode:
-            return {**report, "observation": _observation.merged(observation, {"files": _predicted(wanted, store)})}
-        return {**report, **self._apply(wanted, store, task_vars)}
+        if not self._task.check_mode:
+            report.update(self._apply(wanted, store, task_vars))
+        elif not self.notes.only_compares:
+            report["observation"] = _observation.merged(observation, {"files": _predicted(wanted, store)})
+        _note(self.notes, wanted, store, retired=[path for path in retired if path in observation["certificates"]])
+        return report
 
     def _observation(self, wanted: Sequence[Any], task_vars: dict[str, Any]) -> tuple[dict[str, Any], bool]:
         """The state of the certificates, and whether the host had to be contacted for it. The fact is used if it has all files."""
@@ -151,7 +150,7 @@ def _refuse_expelled(store: _authority.AuthorityStore, task_vars: Mapping[str, A
     _denials.find(task_vars, store).refuse([(topology.get("hosts") or {}).get(host, {}).get("name", host)])
 
 
-def _note(notes: _preview.Notes, wanted: Wanted, store: _authority.AuthorityStore, *, retired: Sequence[str]) -> None:
+def _note(notes: _journal.Notes, wanted: Wanted, store: _authority.AuthorityStore, *, retired: Sequence[str]) -> None:
     bundles = {bundle.path: _certificate_plan.bundle(store, bundle) for bundle in wanted.trust_with_steps()}
     contents = {
         **{one.path: [_sent(one), store.trusted(one.authority), step.rekey] for one, step in wanted.certificates_with_steps()},
@@ -160,8 +159,8 @@ def _note(notes: _preview.Notes, wanted: Wanted, store: _authority.AuthorityStor
     for step in wanted.steps:
         notes.add(kind="certificate", name=step.path, action=step.verb, content=contents[step.path], details=step.reasons)
     for path in retired:
-        notes.add(kind="certificate", name=path, action="retire", content=None)
-    notes.predict({path: hashlib.sha256(text.encode()).hexdigest() for path, text in bundles.items()})
+        notes.add(kind="certificate", name=path, action="retire")
+    _preview.predict(notes.task, {path: hashlib.sha256(text.encode()).hexdigest() for path, text in bundles.items()})
 
 
 def _predicted(wanted: Wanted, store: _authority.AuthorityStore) -> dict[str, Any]:

@@ -16,5 +16,5 @@ class ActionModule(_api.InfoAction):
 
     GROUP = _api.NODE_OPERATORS
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        return _results.with_former_names("cluster_info", super().run(tmp, task_vars))
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        return _results.with_former_names("cluster_info", super().perform(task_vars))

@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files im
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import wait_until
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _decision, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base, _host_action
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _folder, _holder, _keeper, _run_lock
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document, _files, _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
@@ -53,17 +53,13 @@ def _note_silence(host: str, answer: _claim.Answer) -> None:
 class ActionModule(_host_action.HostAction):
     """Take, check or release the lock."""
 
-    _supports_check_mode = True
+    ERRORS = (_local.LocalError,)
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        result: dict[str, Any] = {**super().run(tmp, task_vars), "changed": False, "enough": True}
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = _arguments.validated(self, ARGUMENT_SPEC)
         take = self._read if self._task.check_mode else self._take
         verb = {"claimed": take, "held": self._check, "read": self._read, "released": self._release}[arguments["state"]]
-        try:
-            return {**result, **verb(_folder.of_this_run(), arguments, task_vars or {})}
-        except (_decision.Refused, _local.LocalError) as error:
-            return {**result, "failed": True, "msg": str(error)}
+        return {"changed": False, "enough": True, **verb(_folder.of_this_run(), arguments, task_vars)}
 
     def _take(self, folder: _folder.Folder, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         cluster, host = _run_plan.current(task_vars).cluster, arguments["host"]
@@ -121,7 +117,7 @@ class ActionModule(_host_action.HostAction):
         if update.changed:
             said = f"{host} has a newer {', '.join(update.changed)}. {directory} is up to date now."
             if not arguments["update"]:
-                raise _decision.Refused(f"{said} Nothing else was changed. Run again.")
+                raise _base.Refused(f"{said} Nothing else was changed. Run again.")
             self._display.display(said)
         return {"warnings": update.warnings} if update.warnings else {}
 
@@ -138,7 +134,7 @@ class ActionModule(_host_action.HostAction):
                     f"{host} has a lock of {answer.holder}. If that run has died, it ends within {_claim.LIFE_SECONDS} s."
                 )
             elif answer != first or time.monotonic() > end:
-                raise _decision.Refused(
+                raise _base.Refused(
                     f"Another run is at work on this cluster: {answer.holder} (as {host} says). Wait for it, or end it, and run again. "
                     "Nothing was changed."
                 )
@@ -159,7 +155,7 @@ class ActionModule(_host_action.HostAction):
         # A host that has just rebooted gets its claim with the next renewal.
         can_return = arguments["wait"] and 2 * sum(folder.keeper(host).exists() for host in hosts) > len(hosts)
         if arguments["majority"] and not wait_until(lambda: not _lacks_majority(folder), timeout=_claim.LIFE_SECONDS * can_return):
-            raise _decision.Refused(
+            raise _base.Refused(
                 f"{_lacks_majority(folder)} Another run may be at work on the others, so this one restarts no member and no API server. "
                 "Run again when they are reachable. If you are sure that no other run is at work, add -e cluster_lock_majority=false."
             )
@@ -168,7 +164,7 @@ class ActionModule(_host_action.HostAction):
     def _release(self, folder: _folder.Folder, _arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         if self._task.check_mode or not folder.claim():
             return {}
-        folder.note(absent=sorted({*_run_plan.lost(task_vars), *_run_plan.left_out(task_vars)}))
+        folder.finish(absent=sorted({*_run_plan.lost(task_vars), *_run_plan.left_out(task_vars)}))
         with contextlib.ExitStack() as files:
             keepers = [files.enter_context(folder.keeper(host).open("r+b")) for host in folder.held()]
             shutil.rmtree(folder.path, ignore_errors=True)

@@ -12,14 +12,14 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import wait_until
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _folder, _keeper
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document, _files, _memory
 
 WAIT_SECONDS = 15
 
 
-class ActionModule(_decision.DecisionAction):
+class ActionModule(_base.LocalAction):
     """Hand the records to the keepers of the lock, and wait until they have sent them."""
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
@@ -28,14 +28,14 @@ class ActionModule(_decision.DecisionAction):
         "drill_snapshot": {"type": "str", "default": ""},
     }
 
-    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         lock = _folder.of_this_run()
         if self._task.check_mode or not lock.claim() or not _memory.read().secrets:
             return {"records": []}
         try:
             own = _document.Document(records=_files.advance(task_vars["cluster_topology"]["directory"]))
         except _local.LocalError as error:
-            raise _decision.Refused(str(error)) from error
+            raise _base.Refused(str(error)) from error
         with _memory.changing() as memory:
             new = _document.merged(memory.found, own)
             if memory.checked and memory.stages != new.rotation["stages"]:

@@ -12,14 +12,14 @@ from typing import Any, ClassVar
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _groups
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _groups, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _preview
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
 
 
-def _note(notes: _preview.Notes, plans: Mapping[_model.Component, list[_plan.ComponentStep]], actions: Mapping[str, str]) -> None:
+def _note(notes: _journal.Notes, plans: Mapping[_model.Component, list[_plan.ComponentStep]], actions: Mapping[str, str]) -> None:
     for component, steps in plans.items():
         if steps:
             content = [dataclasses.asdict(component), [[step.verb, step.target] for step in steps]]
@@ -27,7 +27,7 @@ def _note(notes: _preview.Notes, plans: Mapping[_model.Component, list[_plan.Com
             notes.add(kind="component", name=component.name, action=actions[component.name], content=content, details=details)
 
 
-class ActionModule(_decision.DecisionAction):
+class ActionModule(_base.LocalAction):
     """Return the action for each component."""
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
@@ -39,26 +39,26 @@ class ActionModule(_decision.DecisionAction):
         "groups": {"type": "list", "elements": "str", "default": []},
     }
 
-    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         observation = _observation.current(task_vars)
         if not observation:
-            raise _decision.Refused("This host was not observed in this run, so nothing can be planned for it. Run host_facts first.")
+            raise _base.Refused("This host was not observed in this run, so nothing can be planned for it. Run host_facts first.")
         templates = _templates.Templates(self, task_vars)
         try:
             _entries, components = _component_definitions.parse(arguments["components"], templates)
         except _component_definitions.DefinitionError as error:
-            raise _decision.Refused(str(error)) from error
-        if notes := _preview.notes(task_vars):
-            observation = notes.predicted(observation)
+            raise _base.Refused(str(error)) from error
+        observation = _preview.predicted(self.notes.task, observation)
         plans = _plan.plans(components, observation)
         actions = _plan.actions(components, plans)
         action = str(arguments["action"] or _plan.host_action(actions))
         group = f"{arguments['group']}_{action}" if arguments["group"] and action != _plan.UNCHANGED else ""
         differing = _component_definitions.differing_files(arguments["files"], observation["files"], templates)
-        if notes:
-            _note(notes, dict(zip(components, plans)), actions)
+        # In the real stages, the tasks that make these changes note them.
+        if self.notes.only_compares:
+            _note(self.notes, dict(zip(components, plans)), actions)
             for path, digest in differing.items():
-                notes.add(kind="file", name=path, action="write" if digest else "remove", content=digest)
+                self.notes.add(kind="file", name=path, action="write" if digest else "remove", content=digest)
         return {
             "action": action,
             "actions": actions,

@@ -5,28 +5,44 @@
 
 from __future__ import annotations
 
+import dataclasses
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups, _host_action, _journal, _means
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _progress
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
 
 
+def _note(notes: _journal.Notes, components: Sequence[_model.Component], *, actions: Mapping[str, str], reasons: Mapping[str, str]) -> None:
+    host = notes.task.host
+    for one in components:
+        if action := _plan.RESTART if one.name in reasons else actions.get(one.name):
+            # The host plans each component after it has changed the one before. Ending the pods has stopped some.
+            writers = [other.name for other in components if any(file.path in one.watch for file in other.files)]
+            serves = [*((host, "component", name) for name in writers), *[(host, *_means.PODS)] * (action == _plan.START)]
+            notes.add(
+                kind="component",
+                name=one.name,
+                action=action,
+                content=dataclasses.asdict(one),
+                reason=reasons.get(one.name, ""),
+                serves=serves,
+            )
+
+
 class ActionModule(_host_action.HostAction):
     """Run the module, unless the facts of the host show that there are no changes."""
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
-        result: dict[str, Any] = super().run(tmp, task_vars)
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         deprecated = _options.Components.read(self._task.args)
         if deprecated.refusals:
-            return {**result, "failed": True, "msg": "\n".join(deprecated.refusals)}
-        result = deprecated.result({**result, **self._run(task_vars, apply=deprecated.apply)})
+            return {"failed": True, "msg": "\n".join(deprecated.refusals)}
+        result = deprecated.result(self._run(task_vars, apply=deprecated.apply))
         return result if result.get("failed") else {**result, **_groups.add_to_groups(self, task_vars, deprecated.group_names(result))}
 
     def _run(self, task_vars: dict[str, Any], *, apply: bool) -> dict[str, Any]:
@@ -45,10 +61,10 @@ class ActionModule(_host_action.HostAction):
             return {"changed": False, "plan": words, "actions": _plan.actions(components, plans), "executions": 0}
         if not apply:
             self._task.check_mode = True
-        return _observation.with_updated_facts(self._apply(components, plans, task_vars), task_vars)
+        return _observation.with_updated_facts(self._apply(components, plans, task_vars, apply=apply), task_vars)
 
     def _apply(
-        self, components: list[_model.Component], plans: list[list[_plan.ComponentStep]], task_vars: dict[str, Any]
+        self, components: list[_model.Component], plans: list[list[_plan.ComponentStep]], task_vars: dict[str, Any], *, apply: bool
     ) -> dict[str, Any]:
         """Run the module. Print what is restarted, and how long it took."""
         host = str(task_vars.get("inventory_hostname", ""))
@@ -56,15 +72,18 @@ class ActionModule(_host_action.HostAction):
             self._display_lines(_progress.before(host, components, plans))
             # These reasons quote the observation of the host.
             planned = {one.name: _plan.restart_reason(steps) for one, steps in zip(components, plans)}
-            _folder.of_this_run().note(host=host, planned=_progress.reasons(planned, components))
+            # They count if the host never answers.
+            _note(self.notes, components, actions={}, reasons=_progress.reasons(planned, components))
+            self.notes.save()
         arguments = _options.Components.for_module(self._task.args)
         result: dict[str, Any] = self._execute_module("quorate.kubernetes.components", module_args=arguments, task_vars=task_vars)
         if result.get("changed") and "observation" in result:
             # A restart can change the Node object and the state of applied objects, so these facts are no longer valid.
             result["observation"] = {**result["observation"], "node": None, "objects": None}
         reasons = _progress.reasons(result.get("reasons"), components)
-        if not self._task.check_mode and "reasons" in result:
-            _folder.of_this_run().note(host=host, restarted=reasons)
+        if apply and ("reasons" in result or not result.get("failed")):
+            self.notes.changes.clear()
+            _note(self.notes, components, actions=_progress.actions(result.get("actions"), components), reasons=reasons)
         if not result.get("failed"):
             self._display_lines(_progress.explanations(host, reasons, preview=self._task.check_mode))
         self._display_lines(_progress.after(host, (result.get("observation") or {}).get("restarts") or {}, components))

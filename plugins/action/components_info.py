@@ -14,7 +14,5 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed impor
 class ActionModule(_host_action.HostAction):
     """Run the module, and update the facts."""
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
-        result: dict[str, Any] = super().run(tmp, task_vars)
-        return _observation.with_updated_facts({**result, **self._execute_module(task_vars=task_vars)}, task_vars)
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        return _observation.with_updated_facts(self._execute_module(task_vars=task_vars), task_vars)

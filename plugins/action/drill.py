@@ -14,8 +14,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _drill_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _backups, _keys, _snapshot, _snapshot_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._drill import _proof
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._drill._proof import DrillError
@@ -39,16 +38,13 @@ PART_BYTES = 32 << 20
 class ActionModule(_host_action.HostAction):
     """Check a backup on the control node, and then have the host restore its snapshot."""
 
-    _supports_check_mode = True
-
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
-        result: dict[str, Any] = {**super().run(tmp, task_vars), "changed": False}
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        result: dict[str, Any] = {"changed": False}
         arguments = _arguments.validated(self, ARGUMENT_SPEC)
         backups = _backups.Backups.of(arguments, task_vars)
         try:
             self._display.display("Reading the snapshot and the keys")
-            with tempfile.TemporaryDirectory(dir=_ansible.setting("DEFAULT_LOCAL_TMP")) as scratch:
+            with tempfile.TemporaryDirectory(dir=_run_folder.path("drill").parent) as scratch:
                 path, source = find_snapshot(backups, arguments["snapshot"], scratch=Path(scratch))
                 result.update(snapshot=path.name, source=source)
                 result.update(self._drill(path, source=source, backups=backups, arguments=arguments, task_vars=task_vars))

@@ -9,7 +9,7 @@ import dataclasses
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _bootstrap_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _observation_options
 
@@ -69,13 +69,13 @@ def _has_log(probes: Mapping[str, str], data: str) -> bool:
     """Whether a host has a write-ahead log. It may have a directory of its own, and etcd's log is always in a folder named wal."""
     logs = [path for path in probes if path == data or path.endswith("/wal")]
     if not logs:
-        raise _decision.Refused(
+        raise _base.Refused(
             f"Nothing was changed. The module host_facts has not checked {data} on every host. Add it to its option probes."
         )
     return any(probes[path] == "filled" for path in logs)
 
 
-class ActionModule(_decision.DecisionAction):
+class ActionModule(_base.LocalAction):
     """Return the decision for each host, or fail if a host of the play must not start etcd."""
 
     BYPASS_HOST_LOOP = True
@@ -86,7 +86,7 @@ class ActionModule(_decision.DecisionAction):
         "token": {"type": "str", "required": True, "no_log": False},
     }
 
-    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         topology, hostvars = task_vars["cluster_topology"], task_vars["hostvars"]
         if arguments["events"]:
             found = decisions_for_events(topology, hostvars, cluster=arguments["cluster"], token=arguments["token"])
@@ -97,5 +97,5 @@ class ActionModule(_decision.DecisionAction):
             hosts_of: dict[str, list[str]] = {}
             for name, problem in problems.items():
                 hosts_of.setdefault(problem, []).append(name)
-            raise _decision.Refused("\n".join(f"{', '.join(names)}: {problem}" for problem, names in hosts_of.items()))
+            raise _base.Refused("\n".join(f"{', '.join(names)}: {problem}" for problem, names in hosts_of.items()))
         return {"hosts": {name: dataclasses.asdict(one) for name, one in found.items()}}

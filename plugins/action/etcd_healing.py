@@ -9,13 +9,12 @@ import dataclasses
 import json
 import os
 import time
+from collections.abc import Mapping
 from typing import Any
-
-from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _healing_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record, _replacement
@@ -72,17 +71,18 @@ class Watch:
         _files.write(self._directory, _replacement.FILE, _replacement.render(replacements))
 
 
-class ActionModule(ActionBase):
+class ActionModule(_base.LocalAction):
     """Return a decision, or record a replacement."""
 
     BYPASS_HOST_LOOP = True
-    _requires_connection = False
-    _supports_check_mode = True
+    ARGUMENT_SPEC = ARGUMENT_SPEC
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        result: dict[str, Any] = super().run(tmp, task_vars)
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         deprecated = _options.Healing.read(self._task.args)
-        arguments = _arguments.validated(self, ARGUMENT_SPEC)
+        result = super().perform(task_vars)
+        return result if result.get("failed") else deprecated.result(result)
+
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the interface
         watch = Watch(arguments["directory"], now=time.time())
         states = {
             "decided": self._decide,
@@ -95,11 +95,11 @@ class ActionModule(ActionBase):
         try:
             found = states[arguments["state"]](watch, arguments)
         except (_local.LocalError, _record.RecordError) as error:
-            return {**result, "failed": True, "msg": f"Healing etcd failed on the control node: {error}"}
+            return {"failed": True, "msg": f"Healing etcd failed on the control node: {error}"}
         plan = found["plan"]
-        return deprecated.result({**result, "changed": bool(plan), "diff": _diff.of_plan(plan), **found})
+        return {"changed": bool(plan), "diff": _diff.of_plan(plan), **found}
 
-    def _decide(self, watch: Watch, arguments: dict[str, Any]) -> dict[str, Any]:
+    def _decide(self, watch: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
         views = {str(name): _healing_plan.view_of(answer) for name, answer in arguments["views"].items()}
         limits = _healing_plan.Limits(after=arguments["after"], cooldown=arguments["cooldown"], per_day=arguments["per_day"])
         seen = _healing_plan.state(views)
@@ -136,7 +136,7 @@ class ActionModule(ActionBase):
             "promoted": sorted(spare for member, spare in promoted.items() if member in decision.members),
         }
 
-    def _cancel(self, watch: Watch, arguments: dict[str, Any]) -> dict[str, Any]:
+    def _cancel(self, watch: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
         """Remove replacements from the record whose old members are running again. Decide again first, because a replacement may just have ended."""
         found = self._decide(watch, arguments)
         running = found["decision"]["members"] if found["decision"]["action"] == _healing_plan.CANCEL else ()
@@ -146,7 +146,7 @@ class ActionModule(ActionBase):
             watch.write_record(kept)
         return {**found, "plan": [f"take from the record: {one}" for one in record if one not in kept]}
 
-    def _note_machine(self, watch: Watch, arguments: dict[str, Any]) -> dict[str, Any]:
+    def _note_machine(self, watch: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
         memory, key = watch.memory(), arguments["key"]
         if key in memory.provided:
             return {"plan": []}
@@ -154,7 +154,7 @@ class ActionModule(ActionBase):
             watch.keep(dataclasses.replace(memory, provided=(*memory.provided, key)))
         return {"plan": [f"record that the machine {key} was made"]}
 
-    def _begin(self, watch: Watch, arguments: dict[str, Any]) -> dict[str, Any]:
+    def _begin(self, watch: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
         record, stamp = watch.record(), time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(watch.now))
         recorded = {(one.member, one.spare) for one in record}
         new = [
@@ -171,7 +171,7 @@ class ActionModule(ActionBase):
         known = _replacement.Effective(members=tuple(arguments["members"]), spares=(), replaced=arguments["replaced"])
         return {"plan": [f"record: {one}" for one in new], "advice": _replacement.advice(known, own_group=arguments["own_group"])}
 
-    def _finish(self, watch: Watch, arguments: dict[str, Any]) -> dict[str, Any]:
+    def _finish(self, watch: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
         memory = watch.memory()
         done = [name for name in memory.unfinished if name in arguments["spares"]]
         if done and not self._task.check_mode:

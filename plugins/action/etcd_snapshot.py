@@ -12,7 +12,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _folder_owners
 
@@ -20,15 +20,14 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _fo
 class ActionModule(_host_action.HostAction):
     """Run the module, and copy the snapshot to the control node if the task asks for it. The task sets its file name there, never the host."""
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
-        result: dict[str, Any] = super().run(tmp, task_vars)
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        result: dict[str, Any] = {}
         arguments = dict(self._task.args)
         folder, keep = str(arguments.pop("destination", None) or ""), int(arguments.pop("destination_keep", None) or 0)
         sources = task_vars.get("ansible_inventory_sources") or []
         folder = _snapshot_files.safe_folder(folder, sources=sources)
         if folder and _snapshot_files.is_read_as_inventory(folder, sources=sources):
-            return {**result, "failed": True, "msg": _inventory_folder_error(folder)}
+            return {"failed": True, "msg": _inventory_folder_error(folder)}
         fetches = bool(folder) and not self._task.check_mode
         if fetches and self._connection.become:
             # The user that Ansible logs in as cannot read the snapshot itself.
@@ -40,6 +39,9 @@ class ActionModule(_host_action.HostAction):
                 result.update(self._fetch(arguments, result, task_vars, folder=folder, keep=keep))
         finally:
             self._remove_tmp_path(self._connection._shell.tmpdir)
+        if result.get("changed") and not result.get("failed") and arguments.get("state", "present") == "present":
+            path = (result.get("fetched") or {}).get("path") or f"{arguments['path']} on {self._task.delegate_to or self.notes.task.host}"
+            self.notes.add(kind="snapshot", name=path, action="save", host=_journal.CONTROL_NODE)
         return result
 
     def _fetch(

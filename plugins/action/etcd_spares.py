@@ -10,7 +10,7 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _healing_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
@@ -26,7 +26,7 @@ def pair(topology: Topology, hostvars: Mapping[str, Any], *, dead: Sequence[str]
     zones = {name: host["zone"] for name, host in topology["hosts"].items()}
     pairs, problem = _healing_plan.pair(list(dead), candidates=candidates, zones=zones, fixed=fixed)
     if problem:
-        raise _decision.Refused(f"Nothing was changed. {problem}")
+        raise _base.Refused(f"Nothing was changed. {problem}")
     return dict(pairs)
 
 
@@ -41,7 +41,7 @@ def _problem(observed: Observation, *, host: Host, data: str, fresh: bool) -> st
     return next((one.text for one in _system_checks.of_spare(host, observed)), "")
 
 
-class ActionModule(_decision.DecisionAction):
+class ActionModule(_base.LocalAction):
     """Return the spares, or fail if there are not enough."""
 
     BYPASS_HOST_LOOP = True
@@ -50,6 +50,6 @@ class ActionModule(_decision.DecisionAction):
         "dead": {"type": "list", "elements": "str", "required": True},
     }
 
-    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         topology = _cluster_topology.of(task_vars)
         return {"pairs": pair(topology, task_vars["hostvars"], **arguments), "resumes": bool(topology["etcd_replaced"])}

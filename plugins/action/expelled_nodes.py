@@ -18,19 +18,17 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _au
 class ActionModule(_api.ApiAction):
     """Send a master its own client certificate, and one for each user that API servers have to refuse."""
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
-        result: dict[str, Any] = super().run(tmp, task_vars)
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = self.public_arguments()
         names = [str(name) for name in arguments["names"]]
         try:
             identity = self.identity(task_vars)
             users = _users(names, self.store(task_vars))
         except _authority.AuthorityError as error:
-            return {**result, "failed": True, "msg": str(error), "executions": 0}
+            return {"failed": True, "msg": str(error), "executions": 0}
         timeout = float(arguments.get("wait_timeout", 90))
         sent = {**arguments, "identity": identity, "users": users}
-        result.update(self.poll(sent, task_vars=task_vars, timeout=timeout, merge=lambda _before, now: now))
+        result = self.poll(sent, task_vars=task_vars, timeout=timeout, merge=lambda _before, now: now)
         if result.get("failed"):
             return result
         exposed = _exposure.ExposedSecrets(tuple(result.get("service_accounts") or ()), tuple(result.get("secrets") or ()))

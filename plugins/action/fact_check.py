@@ -12,7 +12,7 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, merge
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _shadowing_facts
@@ -27,12 +27,12 @@ def digest(variables: Mapping[str, Any], *, run: str) -> str:
     return hashlib.sha256(json.dumps(plain(own), sort_keys=True).encode()).hexdigest()
 
 
-class ActionModule(_decision.DecisionAction):
+class ActionModule(_base.LocalAction):
     """Say whether the run can still trust its variables."""
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {"digests": {"type": "dict", "default": {}}}
 
-    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         hostvars, run = task_vars["hostvars"], _observation.run_of(task_vars)
         hosts = sorted(task_vars["groups"]["all"])
         digests = {host: digest(_ansible.raw_variables(hostvars, host), run=run) for host in task_vars["ansible_play_batch"]}

@@ -9,10 +9,10 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 
 
-class ActionModule(_decision.DecisionAction):
+class ActionModule(_base.LocalAction):
     """Add the host to the groups, and set its variables."""
 
     BYPASS_HOST_LOOP = True
@@ -22,6 +22,6 @@ class ActionModule(_decision.DecisionAction):
         "variables": {"type": "dict", "default": {}},
     }
 
-    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the interface
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the interface
         added = _ansible.add_to_groups(self, arguments["name"], groups=arguments["groups"], variables=arguments["variables"])
         return {"groups": arguments["groups"], **added}

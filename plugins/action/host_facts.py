@@ -44,16 +44,14 @@ class ActionModule(_host_action.HostAction):
 
     FACTS = frozenset({_observation.FACT})
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
-        result: dict[str, Any] = super().run(tmp, task_vars)
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = {**self._task.args}
         if purpose := arguments.pop("purpose", None):
             arguments = {**self._options_for(purpose, task_vars), **arguments}
         versions = arguments.pop("versions", None) or {}
         join_groups = boolean(arguments.pop("join_groups", True))
         sent_at = time.time()
-        result.update(self._execute_module("quorate.kubernetes.host_facts", module_args=arguments, task_vars=task_vars))
+        result = self._execute_module("quorate.kubernetes.host_facts", module_args=arguments, task_vars=task_vars)
         received_at = time.time()
         observation = (result.get("ansible_facts") or {}).get(_observation.FACT)
         if observation:

@@ -7,15 +7,14 @@ from __future__ import annotations
 
 import os
 import time
-from typing import Any, Optional
-
-from ansible.plugins.action import ActionBase
+from collections.abc import Mapping
+from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import time_stamp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _kubeconfig, _x509
 
 AUTHORITY = "kubernetes"
@@ -36,21 +35,18 @@ ARGUMENT_SPEC: dict[str, Any] = {
 }
 
 
-class ActionModule(ActionBase):
+class ActionModule(_base.LocalAction):
     """Write the file if it is missing or differs, or if its certificate expires soon."""
 
-    _requires_connection = False
+    ARGUMENT_SPEC = ARGUMENT_SPEC
 
-    def run(self, tmp: Optional[str] = None, task_vars: Optional[dict[str, Any]] = None) -> dict[str, Any]:
-        result: dict[str, Any] = super().run(tmp, task_vars)
-        arguments = _arguments.validated(self, ARGUMENT_SPEC)
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the interface
         try:
-            result.update(self._work(arguments))
+            return self._ensure(arguments)
         except (_authority.AuthorityError, _x509.X509Error, _local.LocalError) as error:
-            result.update(failed=True, msg=f"Writing the kubeconfig {arguments['path']} failed: {error}")
-        return result
+            raise _base.Refused(f"Writing the kubeconfig {arguments['path']} failed: {error}") from error
 
-    def _work(self, arguments: dict[str, Any]) -> dict[str, Any]:
+    def _ensure(self, arguments: Mapping[str, Any]) -> dict[str, Any]:
         path = os.path.abspath(arguments["path"])
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
         wanted, reasons = _plan(arguments, store, path)
@@ -66,6 +62,8 @@ class ActionModule(ActionBase):
                     _local.write_private(backup, _local.read(path) or b"")
                 if reasons:
                     _write(wanted, store, path, days=arguments["days"])
+        if reasons:
+            self.notes.add(kind="kubeconfig", name=path, action="write", details=reasons, host=_journal.CONTROL_NODE)
         plan = [f"write {path}: {'; '.join(reasons)}"] if reasons else []
         return {
             "changed": bool(plan),
@@ -77,7 +75,7 @@ class ActionModule(ActionBase):
         }
 
 
-def _plan(arguments: dict[str, Any], store: _authority.AuthorityStore, path: str) -> tuple[_kubeconfig.Kubeconfig, list[str]]:
+def _plan(arguments: Mapping[str, Any], store: _authority.AuthorityStore, path: str) -> tuple[_kubeconfig.Kubeconfig, list[str]]:
     """The wanted content, and why the file has to be written. Without a reason it is up to date."""
     wanted, text = _wanted(arguments, store), _local.read(path)
     if arguments["keep_server"]:
@@ -101,7 +99,7 @@ def _write(wanted: _kubeconfig.Kubeconfig, store: _authority.AuthorityStore, pat
     _local.write_private(path, _kubeconfig.render(wanted, certificate=pair.certificate, key=pair.key).encode())
 
 
-def _wanted(arguments: dict[str, Any], store: _authority.AuthorityStore) -> _kubeconfig.Kubeconfig:
+def _wanted(arguments: Mapping[str, Any], store: _authority.AuthorityStore) -> _kubeconfig.Kubeconfig:
     # Convert Ansible's tagged strings, because the YAML writer rejects them.
     return _kubeconfig.Kubeconfig(
         cluster=str(arguments["cluster_name"]),

@@ -11,13 +11,13 @@ from typing import Any, ClassVar
 from ansible.errors import AnsibleConnectionFailure
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 
 
-class ActionModule(_decision.DecisionAction):
+class ActionModule(_base.LocalAction):
     """Make the host unreachable."""
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {"reason": {"type": "str", "required": True}}
 
-    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the interface
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the interface
         raise AnsibleConnectionFailure(f"Left out: {one_line(arguments['reason'])}")

@@ -7,15 +7,13 @@ from __future__ import annotations
 
 import os
 import time
-from collections.abc import Iterable
-from typing import Any, Optional
-
-from ansible.plugins.action import ActionBase
+from collections.abc import Iterable, Mapping
+from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import time_stamp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 
 ARGUMENT_SPEC: dict[str, Any] = {"paths": {"type": "list", "elements": "path", "required": True}}
@@ -35,17 +33,15 @@ def _free(name: str, ending: str) -> str:
     return candidate
 
 
-class ActionModule(ActionBase):
+class ActionModule(_base.LocalAction):
     """Rename the paths that exist."""
 
-    _requires_connection = False
+    ARGUMENT_SPEC = ARGUMENT_SPEC
 
-    def run(self, tmp: Optional[str] = None, task_vars: Optional[dict[str, Any]] = None) -> dict[str, Any]:
-        result: dict[str, Any] = super().run(tmp, task_vars)
-        arguments = _arguments.validated(self, ARGUMENT_SPEC)
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the interface
         moves = backup_names(arguments["paths"], now=time.time())
         plan = [f"rename {path} to {target}" for path, target in moves.items()]
-        result.update(changed=bool(plan), plan=plan, backed_up={}, diff=_diff.of_plan(plan))
+        result: dict[str, Any] = {"changed": bool(plan), "plan": plan, "backed_up": {}, "diff": _diff.of_plan(plan)}
         for path, target in ({} if self._task.check_mode else moves).items():
             try:
                 os.rename(path, target)

@@ -13,10 +13,9 @@ import yaml
 from ansible.errors import AnsibleActionFail
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan, _object_record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file, _preview
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
 
 # The parser of libyaml is ten times as fast, if it is installed.
@@ -64,7 +63,7 @@ def observed(task_vars: Mapping[str, Any]) -> list[Mapping[str, Any]]:
     return list(_observation.of_hosts(masters, task_vars.get("hostvars") or {}, run=_observation.run_of(task_vars)).values())
 
 
-def _note(notes: _preview.Notes, objects: list[dict[str, Any]], *, reported: Iterable[Mapping[str, Any]], action: str) -> None:
+def _note(notes: _journal.Notes, objects: list[dict[str, Any]], *, reported: Iterable[Mapping[str, Any]], action: str) -> None:
     """Names come from the task. The master only says which objects differ, and may have added the default namespace."""
     differing = {(one["kind"], one["name"], one["namespace"]) for one in reported if one["action"] != _manifests_plan.UNCHANGED}
     named = [(_manifests_plan.identity(thing), thing) for thing in objects]
@@ -74,26 +73,24 @@ def _note(notes: _preview.Notes, objects: list[dict[str, Any]], *, reported: Ite
         if differing & {(name.kind, name.name, namespace) for namespace in (name.namespace, "", name.namespace or "default")}
     ]
     for name, thing in chosen or named:
-        notes.add(kind="object", name=str(name), action=action, content=thing, host=_plan_file.CLUSTER)
+        notes.add(kind="object", name=str(name), action=action, content=thing, host=_journal.CLUSTER)
 
 
 class ActionModule(_api.ApiAction):
     """Send plain objects and a client certificate to the host."""
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
-        result: dict[str, Any] = super().run(tmp, task_vars)
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = dict(self._task.args)
         present = arguments.get("state", "present") == "present"
         try:
             templates = _templates.Templates(self, task_vars)
             objects = _manifests_plan.checked(objects_of(arguments, [templates.text(name) for name in arguments.get("templates") or []]))
         except _manifests_plan.ManifestError as error:
-            return {**result, "failed": True, "msg": str(error), "executions": 0}
-        result.update(self._apply(objects, task_vars))
-        if result.get("changed") and (notes := _preview.notes(task_vars)):
-            _note(notes, objects, reported=result.get("objects") or (), action="apply" if present else "delete")
-        return _preview.unreported(result, task_vars)
+            return {"failed": True, "msg": str(error), "executions": 0}
+        result = self._apply(objects, task_vars)
+        if result.get("changed"):
+            _note(self.notes, objects, reported=result.get("objects") or (), action="apply" if present else "delete")
+        return result
 
     def _apply(self, objects: list[dict[str, Any]], task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = self._task.args

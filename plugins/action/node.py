@@ -9,14 +9,23 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan, _node_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _journal, _means
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _preview
 
 COMPARED = ("present", "initialized")
 """The states that the facts of the hosts can show."""
+
+CHANGES = {
+    "absent": ("object", "delete"),
+    "cordoned": ("pods", "cordon"),
+    "drained": ("pods", "drain"),
+    "initialized": ("cloud provider", "initialize"),
+    "present": ("labels and taints", "set"),
+    "uncordoned": ("pods", "uncordon"),
+}
+"""Name and action of the change that each state makes."""
 
 
 def together(before: _api.Result, now: _api.Result) -> _api.Result:
@@ -57,45 +66,47 @@ class ActionModule(_api.ApiAction):
 
     GROUP = _api.NODE_OPERATORS
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = self.public_arguments()
-        result = self._run(arguments, super().run(tmp, task_vars), task_vars)
-        if result.get("changed") and (notes := _preview.notes(task_vars)):
-            _note(notes, arguments, reported=result.get("nodes") or (), hosts=task_vars["cluster_topology"]["hosts"])
-        return _preview.unreported(result, task_vars)
+        result = self._run(arguments, task_vars)
+        if result.get("changed"):
+            _note(self.notes, arguments, reported=result.get("nodes") or (), topology=task_vars.get("cluster_topology") or {})
+        return result
 
-    def _run(self, arguments: Mapping[str, Any], result: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def _run(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         try:
             if is_satisfied(arguments, _observed(task_vars, arguments)):
-                return {**result, **_node_plan.report([]), "waiting": [], "executions": 0}
+                return {**_node_plan.report([]), "waiting": [], "executions": 0}
             identity = self.identity(task_vars)
         except _node_plan.NodeError as error:
-            return {**result, "failed": True, "msg": str(error), "executions": 0}
+            return {"failed": True, "msg": str(error), "executions": 0}
         except _authority.AuthorityError as error:
             if not self._task.check_mode:
-                return {**result, "failed": True, "msg": str(error), "executions": 0}
+                return {"failed": True, "msg": str(error), "executions": 0}
             plan = _node_plan.report_without_server(arguments)
-            return {**result, **plan, "msg": f"There is no cluster yet: {error}", "waiting": [], "executions": 0}
+            return {**plan, "msg": f"There is no cluster yet: {error}", "waiting": [], "executions": 0}
         timeout = float(arguments.get("wait_timeout", 300))
         done = self.poll({**arguments, "identity": identity}, task_vars=task_vars, timeout=timeout, merge=together)
-        return _results.with_former_names("node", {**result, **done})
+        return _results.with_former_names("node", done)
 
 
-def _note(notes: _preview.Notes, arguments: Mapping[str, Any], *, reported: Iterable[str], hosts: Mapping[str, Any]) -> None:
+def _note(notes: _journal.Notes, arguments: Mapping[str, Any], *, reported: Iterable[str], topology: Mapping[str, Any]) -> None:
     """Names come from the task. The master only says which nodes differ."""
-    wants = {want.name: want for want in _node_plan.all_wanted(arguments)}
-    host_of = {host["name"]: name for name, host in hosts.items()}
-    for name in wants.keys() & set(reported) or wants:
-        want = wants[name]
-        if arguments.get("state") == "initialized":
-            notes.add(kind="node", name="cloud provider", action="initialize", content=None, host=host_of[name])
-            continue
+    wants, state = {want.name: want for want in _node_plan.all_wanted(arguments)}, arguments.get("state", "present")
+    host_of = {host["name"]: name for part in ("hosts", "leaving") for name, host in (topology.get(part) or {}).items()}
+    subject, action = CHANGES[state]
+    names = sorted(wants.keys() & set(map(str, reported)) or wants)
+    for want in (wants[name] for name in names if name in host_of):
         lines = [
             *(f"label {key}={value}" for key, value in sorted((want.labels or {}).items())),
             *(f"taint {key}={value}:{effect}" for (key, effect), value in sorted((want.taints or {}).items())),
         ]
-        notes.add(kind="node", name="labels and taints", action="set", content=[lines, want.annotations], details=lines, host=host_of[name])
+        content, details = ([lines, want.annotations], lines) if state == "present" else (None, [])
+        notes.add(kind="node", name=subject, action=action, content=content, details=details, host=host_of[want.name])
+    # Machines come and go, so their names are no part of a plan.
+    if (of_pools := [name for name in names if name not in host_of]) and topology.get("pools"):
+        name = subject if state == "present" else "nodes"
+        notes.add(kind="pools", name=name, action=action, details=of_pools, host=_journal.CLUSTER, serves=_means.of_pools(topology))
 
 
 def _observed(task_vars: Mapping[str, Any], arguments: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:

@@ -7,13 +7,12 @@ from __future__ import annotations
 
 import contextlib
 import os
+from collections.abc import Mapping
 from typing import Any
-
-from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _folder_owners, _generations, _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
@@ -40,35 +39,31 @@ NOT_OPENED = (
 )
 
 
-class ActionModule(ActionBase):
+class ActionModule(_base.LocalAction):
     """Write an archive and verify it before older ones are deleted."""
 
-    _requires_connection = False
-    _supports_check_mode = True
+    ARGUMENT_SPEC = ARGUMENT_SPEC
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        result: dict[str, Any] = super().run(tmp, task_vars)
-        arguments = _arguments.validated(self, ARGUMENT_SPEC)
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         folder, name = os.path.split(os.path.abspath(arguments["path"]))
         # The archive stays beside the snapshot.
-        path = os.path.join(_snapshot_files.safe_folder(folder, sources=(task_vars or {}).get("ansible_inventory_sources") or []), name)
+        path = os.path.join(_snapshot_files.safe_folder(folder, sources=task_vars.get("ansible_inventory_sources") or []), name)
         if not arguments["passphrase"]:
-            return {**result, "changed": False, "plan": [], "removed": [], "warnings": [NO_PASSPHRASE.format(**arguments)]}
+            return {"changed": False, "plan": [], "removed": [], "warnings": [NO_PASSPHRASE.format(**arguments)]}
         try:
             if arguments["confirmed_only"] and not _is_confirmed(arguments["pki_directory"]):
-                return {**result, "changed": False, "plan": [], "removed": []}
-            shared = _folder_owners.claim_backups(os.path.dirname(path), task_vars or {}, apply=not self._task.check_mode)
+                return {"changed": False, "plan": [], "removed": []}
+            shared = _folder_owners.claim_backups(os.path.dirname(path), task_vars, apply=not self._task.check_mode)
             found = self._save(path, {**arguments, "keep": 0} if shared else arguments)
         except (_archive.ArchiveError, _local.LocalError, OSError) as error:
             return {
-                **result,
                 "failed": True,
                 "msg": f"Saving {arguments['pki_directory']} in {path} failed: {error} No archive was deleted.",
             }
         warnings = [*shared, *found.pop("warnings", ())]
-        return {**result, **found, "path": path, "diff": _diff.of_plan(found["plan"]), **({"warnings": warnings} if warnings else {})}
+        return {**found, "path": path, "diff": _diff.of_plan(found["plan"]), **({"warnings": warnings} if warnings else {})}
 
-    def _save(self, path: str, arguments: dict[str, Any]) -> dict[str, Any]:
+    def _save(self, path: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
         if not _x509.HAS_LIBRARY:
             raise _archive.ArchiveError(_x509.MISSING_LIBRARY)
         files = _archive.files_of(arguments["pki_directory"])

@@ -8,12 +8,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file, _preview
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file
 
 
-class ActionModule(_decision.DecisionAction):
-    """Note a change that no other module of the preview notes."""
+class ActionModule(_base.LocalAction):
+    """Note a change that no other module describes."""
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "action": {"type": "str", "required": True},
@@ -24,7 +25,7 @@ class ActionModule(_decision.DecisionAction):
         "of_cluster": {"type": "bool", "default": False},
     }
 
-    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the interface
         change = {name: arguments[name] for name in ("kind", "name", "action", "content", "details")}
-        _preview.Notes(task_vars).add(**change, host=_plan_file.CLUSTER if arguments["of_cluster"] else None)
-        return {"change": _plan_file.words(change)}
+        self.notes.add(**change, host=_journal.CLUSTER if arguments["of_cluster"] else None)
+        return {"changed": True, "change": _plan_file.words(change), "diff": _diff.of_plan(arguments["details"])}

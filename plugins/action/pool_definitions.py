@@ -9,11 +9,9 @@ import contextlib
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions, _pool_definitions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _tokens
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets
@@ -36,12 +34,10 @@ MANIFESTS = "quorate.kubernetes.manifests"
 ERRORS = (ArtifactError, _authority.AuthorityError, _component_definitions.DefinitionError, _expressions.ExpressionError)
 
 
-class ActionModule(ActionBase):
+class ActionModule(_base.Action):
     """Publish the pools, or delete former ones. The objects have secrets, so no result has them."""
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
-        result: dict[str, Any] = super().run(tmp, task_vars)
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = _arguments.validated(self, ARGUMENT_SPEC)
         given = {name: arguments[name] for name in ("server", "pki_directory", "pki_passphrase")}
         revisions: dict[str, str] = {}
@@ -52,12 +48,11 @@ class ActionModule(ActionBase):
             try:
                 objects, revisions = self._objects(arguments, task_vars)
             except ERRORS as error:
-                return {**result, "failed": True, "msg": f"The pools were not changed: {error}"}
+                return {"failed": True, "msg": f"The pools were not changed: {error}"}
             given.update(objects=objects, record="pools")
         if not self._task.check_mode:
             _record_tokens(task_vars.get("cluster_topology") or {}, former=arguments["former"])
-        applied = _ansible.other_action(self, MANIFESTS, module=MANIFESTS, arguments=given).run(task_vars=task_vars)
-        return {**result, **applied, "revisions": revisions}
+        return {**self.perform_other(MANIFESTS, given, task_vars), "revisions": revisions}
 
     def _objects(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> tuple[list[dict[str, Any]], dict[str, str]]:
         topology, agent = plain(task_vars["cluster_topology"]), _program.archive("agent")

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _journal, _means
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
 
@@ -20,11 +20,16 @@ class ActionModule(_api.ApiAction):
 
     GROUP = _api.NODE_OPERATORS
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
-        result: dict[str, Any] = super().run(tmp, task_vars)
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         try:
             arguments = {**self.public_arguments(), "identity": self.identity(task_vars)}
         except _authority.AuthorityError as error:
-            return {**result, "failed": True, "msg": str(error), "executions": 0}
-        return {**result, **self.poll(arguments, task_vars=task_vars, timeout=float(arguments.get("wait_timeout", 600)), merge=_together)}
+            return {"failed": True, "msg": str(error), "executions": 0}
+        result = self.poll(arguments, task_vars=task_vars, timeout=float(arguments.get("wait_timeout", 600)), merge=_together)
+        if result.get("changed"):
+            action, serves = (
+                "reset" if arguments.get("state") == "absent" else "update",
+                _means.of_pools(task_vars.get("cluster_topology") or {}),
+            )
+            self.notes.add(kind="pools", name="nodes", action=action, details=arguments["names"], host=_journal.CLUSTER, serves=serves)
+        return result

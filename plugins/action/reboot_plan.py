@@ -10,7 +10,7 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _problem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _processes
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _groups
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _groups
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 
@@ -21,7 +21,7 @@ UNFINISHED = "reboot_unfinished"
 """Group of the hosts that have rebooted in an interrupted run, and only lack the steps after the reboot."""
 
 
-class ActionModule(_decision.DecisionAction):
+class ActionModule(_base.LocalAction):
     """Return why the host reboots, and add it to groups for later plays."""
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
@@ -30,10 +30,10 @@ class ActionModule(_decision.DecisionAction):
         "upgrade": {"type": "bool", "default": False},
     }
 
-    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         host, state = task_vars["inventory_hostname"], _observation.current(task_vars).get("reboot")
         if not state:
-            raise _decision.Refused(
+            raise _base.Refused(
                 "It is unknown whether this host has to reboot, because it was not observed. Run host_facts with reboot: true first."
             )
         interrupted = _run_plan.data(task_vars)["survey"]["reboot_interrupted"] or task_vars["groups"].get(_groups.REBOOT_INTERRUPTED)
@@ -45,7 +45,7 @@ class ActionModule(_decision.DecisionAction):
         # The run prints them. A compromised host could add lines to the printed order.
         reasons = [*map(_problem.one_line, state["reasons"]), *(reason for reason, holds in further.items() if holds)]
         if reasons and state["boot"] == _processes.boot_id():
-            raise _decision.Refused(
+            raise _base.Refused(
                 f"{host} has to reboot, but this run works on {host} itself and would end with it. Nothing was rebooted. Leave the host out with "
                 f"--limit 'all:!{host}'. Then reboot it from another machine."
             )

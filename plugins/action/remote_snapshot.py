@@ -12,12 +12,12 @@ from typing import Any, ClassVar
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _backups, _snapshot_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state
 
 
-class ActionModule(_decision.DecisionAction):
+class ActionModule(_base.LocalAction):
     """Send a snapshot, or fetch the latest one."""
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
@@ -28,7 +28,7 @@ class ActionModule(_decision.DecisionAction):
         "state": {"type": "str", "choices": ["fetched", "sent"], "default": "sent"},
     }
 
-    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         remote, path = _client.Remote(arguments["remote"], arguments["settings"]), Path(arguments["path"])
         try:
             if arguments["state"] == "sent":
@@ -38,7 +38,7 @@ class ActionModule(_decision.DecisionAction):
                 path, is_new = _backups.fetch_latest(remote, folder, apply=not self._task.check_mode)
                 plan = [f"fetch {path.name} from {remote.path}"] * is_new
         except (_client.RemoteError, _local.LocalError, OSError) as error:
-            raise _decision.Refused(str(error)) from error
+            raise _base.Refused(str(error)) from error
         return {"changed": bool(plan), "path": str(path), "plan": plan, "diff": _diff.of_plan(plan)}
 
     def _send(self, remote: _client.Remote, path: Path, *, keep: int) -> list[str]:

@@ -10,7 +10,7 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state, _state, _state_plan
@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import 
 UNCHECKED = "{pki} differs from {remote}. It was not sent, because this run has not compared it with the masters. Run backup."
 
 
-class ActionModule(_decision.DecisionAction):
+class ActionModule(_base.LocalAction):
     """Send the state, if it has changed."""
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
@@ -29,15 +29,15 @@ class ActionModule(_decision.DecisionAction):
         "settings": {"type": "dict", "default": {}, "no_log": True},
     }
 
-    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         topology = task_vars["cluster_topology"]
         if not arguments["passphrase"]:
-            raise _decision.Refused(_state.NO_PASSPHRASE)
+            raise _base.Refused(_state.NO_PASSPHRASE)
         state = _remote_state.state_of(topology, arguments)
         try:
             return self._send(state, required=arguments["required"], problem=topology["remote"]["problem"])
         except (_client.RemoteError, _local.LocalError, OSError) as error:
-            raise _decision.Refused(str(error)) from error
+            raise _base.Refused(str(error)) from error
 
     def _send(self, state: _state.State, *, required: str, problem: str) -> dict[str, Any]:
         # Without the lock, as in a check of the watcher, another run may be changing the folder.
@@ -54,6 +54,6 @@ class ActionModule(_decision.DecisionAction):
         except _client.RemoteError as error:
             message = f"{error} {state.folder} has changes that the remote lacks. Keep this folder, and run the playbook from there again."
             if required == "all" or (required == "pki" and _state_plan.PKI in parts):
-                raise _decision.Refused(message) from error
+                raise _base.Refused(message) from error
             return {"plan": [], "warnings": [message]}
         return {"changed": bool(plan), "plan": plan, "diff": _diff.of_plan(plan)}

@@ -9,12 +9,12 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _removal_plan
 
 
-class ActionModule(_decision.DecisionAction):
+class ActionModule(_base.LocalAction):
     """Print and return the plan, or fail if the cluster needs one of the hosts."""
 
     BYPASS_HOST_LOOP = True
@@ -26,7 +26,7 @@ class ActionModule(_decision.DecisionAction):
         "members": {"type": "list", "elements": "str", "default": []},
     }
 
-    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         topology, hostvars = task_vars["cluster_topology"], task_vars["hostvars"]
         state = _removal_plan.ClusterState(
             leaving={name: host["kinds"] for name, host in topology["leaving"].items()},
@@ -38,7 +38,7 @@ class ActionModule(_decision.DecisionAction):
         request = _removal_plan.Request(tuple(arguments["hosts"]), tuple(arguments["members"]), compromised=arguments["compromised"])
         plan = _removal_plan.plan(request, state, force=arguments["force"])
         if plan.problems:
-            raise _decision.Refused("\n".join(["Nothing was changed.", *plan.problems]))
+            raise _base.Refused("\n".join(["Nothing was changed.", *plan.problems]))
         for line in plan.sentences:
             self._display.display(line)
         return {

@@ -13,8 +13,7 @@ from typing import Any, ClassVar
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _tokens
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
     _backups,
     _encryption,
@@ -35,7 +34,7 @@ OWN_ENCRYPTION = (
 )
 
 
-class ActionModule(_decision.DecisionAction):
+class ActionModule(_base.LocalAction):
     """Check that a snapshot can be restored with the current keys, and write the copy that fits them."""
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
@@ -48,7 +47,7 @@ class ActionModule(_decision.DecisionAction):
         "state": {"type": "str", "choices": ["checked", "prepared"], "default": "checked"},
     }
 
-    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         backups = _backups.Backups.of(arguments, task_vars)
         try:
             path = backups.snapshot(arguments["snapshot"])
@@ -57,11 +56,11 @@ class ActionModule(_decision.DecisionAction):
                 raise _snapshot.SnapshotError(facts["problem"])
         except _snapshot.SnapshotError as error:
             usage = f"Name a snapshot with -e restore_snapshot=PATH. The playbooks save them in {backups.snapshot_directory}."
-            raise _decision.Refused(f"Nothing was changed. {error} {usage}") from None
+            raise _base.Refused(f"Nothing was changed. {error} {usage}") from None
         try:
             found = self._fit(path, backups, arguments, pools=task_vars["cluster_topology"]["pools"])
         except (_snapshot.SnapshotError, _authority.AuthorityError, _x509.X509Error) as error:
-            raise _decision.Refused(f"Nothing was {'changed' if arguments['state'] == 'checked' else 'stopped'}. {error}") from None
+            raise _base.Refused(f"Nothing was {'changed' if arguments['state'] == 'checked' else 'stopped'}. {error}") from None
         newest = backups.newest_local() if arguments["snapshot"] == _backups.LATEST else None
         if newest and newest.name > path.name:
             found["notes"].append(f"The control node has a newer snapshot than the remote: {newest}")
@@ -94,7 +93,7 @@ class ActionModule(_decision.DecisionAction):
         if arguments["state"] == "checked" or not plan.changes or self._task.check_mode:
             return {"path": str(path), "notes": notes}
         # Ansible deletes this folder at the end of the run.
-        copy = Path(_ansible.setting("DEFAULT_LOCAL_TMP"), "quorate-restore.db")
+        copy = _run_folder.path("restore.db")
         _snapshot.copy(path, copy, change=_restore_plan.Plan(current, keys).content)
         return {"path": str(copy), "notes": notes}
 

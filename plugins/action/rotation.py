@@ -9,13 +9,11 @@ import time
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _authority,
@@ -56,22 +54,14 @@ RENEW_TOKENS = (
 )
 
 
-class ActionModule(ActionBase):
+class ActionModule(_base.LocalAction):
     """Carry out one stage for the authorities and keys whose next stage it is."""
 
     BYPASS_HOST_LOOP = True
-    _requires_connection = False
+    ARGUMENT_SPEC = ARGUMENT_SPEC
+    ERRORS = (_authority.AuthorityError, _x509.X509Error, _local.LocalError)
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
-        result: dict[str, Any] = super().run(tmp, task_vars)
-        arguments = _arguments.validated(self, ARGUMENT_SPEC)
-        try:
-            return {**result, **self._work(arguments, task_vars)}
-        except (_authority.AuthorityError, _x509.X509Error, _local.LocalError) as error:
-            return {**result, "failed": True, "msg": str(error)}
-
-    def _work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         topology, hostvars = task_vars["cluster_topology"], task_vars["hostvars"]
         observed = _observation.of_hosts(topology["in_use"], hostvars, run=topology["run"])
         # A host that was lost later still has the observation of an earlier stage.

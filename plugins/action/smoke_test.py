@@ -33,17 +33,14 @@ def cluster_arguments(topology: Mapping[str, Any], *, master: str, hosts: list[s
 class ActionModule(_api.ApiAction):
     """Run all checks. The last one removes the objects, whatever the others have returned."""
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
-        result: dict[str, Any] = super().run(tmp, task_vars)
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         try:
             outcomes = self._run_checks(task_vars)
         except _authority.AuthorityError as error:
-            return {**result, "failed": True, "msg": str(error)}
+            return {"failed": True, "msg": str(error)}
         verdict = _smoke_report.verdict(outcomes, cluster=task_vars["cluster_topology"]["name"], preview=self._task.check_mode)
         self._display.display("\n".join(["", *_smoke_report.report(outcomes), "", verdict]))
         return {
-            **result,
             "changed": any(outcome.changed for outcome in outcomes.values()),
             "passed": not any(outcome.findings for outcome in outcomes.values()),
             "verdict": verdict,

@@ -13,12 +13,10 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import by_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _groups
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _groups
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation, _rotation_repair
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _plan as _pki_plan
@@ -53,22 +51,18 @@ MOST_LOOKS = 20
 """Maximum number of looks at the cluster in one run. Each one is an include in the one before it, which costs Ansible more and more time."""
 
 
-class ActionModule(ActionBase):
+class ActionModule(_base.LocalAction):
     """Print the state of the cluster, and write it to files. Or pause, if something is broken and the run may wait."""
 
-    _requires_connection = False
-    _supports_check_mode = True
+    ARGUMENT_SPEC = ARGUMENT_SPEC
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
-        result: dict[str, Any] = super().run(tmp, task_vars)
-        arguments = _arguments.validated(self, ARGUMENT_SPEC)
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         now = time.time()
         try:
             report = _report.data(facts_of(arguments, task_vars, now=now))
         except _authority.AuthorityError as error:
-            return {**result, "failed": True, "msg": str(error)}
-        result.update(changed=False, report=report, begun=arguments["begun"] or now)
+            return {"failed": True, "msg": str(error)}
+        result: dict[str, Any] = {"report": report, "begun": arguments["begun"] or now}
         left = result["begun"] + arguments["wait"] - now
         result["again"] = report["state"] == BROKEN and left > 0
         if result["again"]:

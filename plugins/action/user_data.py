@@ -9,11 +9,9 @@ import os
 from collections.abc import Mapping
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _user_data
@@ -32,33 +30,32 @@ NO_ENDPOINT = (
 )
 
 
-class ActionModule(ActionBase):
+class ActionModule(_base.LocalAction):
     """Write the user data of each pool."""
 
     BYPASS_HOST_LOOP = True
-    _requires_connection = False
+    ARGUMENT_SPEC = ARGUMENT_SPEC
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
-        result: dict[str, Any] = super().run(tmp, task_vars)
-        arguments, topology = _arguments.validated(self, ARGUMENT_SPEC), plain(task_vars["cluster_topology"])
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        topology = plain(task_vars["cluster_topology"])
         if not topology["pools"]:
-            return {**result, "failed": True, "msg": NO_POOLS}
+            return {"failed": True, "msg": NO_POOLS}
         try:
             wanted = self._files(arguments, topology, unit=_templates.Templates(self, task_vars).text(arguments["unit_template"]))
             if large := [path for path, content in wanted.items() if len(content) > _user_data.LARGEST]:
                 what = f"{large[0]} would have {len(wanted[large[0]])} bytes, but some clouds take only {_user_data.LARGEST}"
-                return {**result, "failed": True, "msg": f"Nothing was written: {what}. Shorten the template of the unit."}
+                return {"failed": True, "msg": f"Nothing was written: {what}. Shorten the template of the unit."}
             differing = [path for path, content in wanted.items() if _local.read(path) != content]
             for path in () if self._task.check_mode else differing:
                 _local.make_private_directory(arguments["directory"])
                 _local.write_private(path, wanted[path])
         except (_authority.AuthorityError, _local.LocalError) as error:
-            return {**result, "failed": True, "msg": str(error)}
+            return {"failed": True, "msg": str(error)}
         warnings = [] if topology["api"]["has_own_endpoint"] or self._task.check_mode else [NO_ENDPOINT]
+        for path in differing:
+            self.notes.add(kind="file", name=path, action="write", host=_journal.CONTROL_NODE)
         diff = _diff.of_plan([f"write {path}" for path in differing])
         return {
-            **result,
             "changed": bool(differing),
             "diff": diff,
             "paths": list(wanted),

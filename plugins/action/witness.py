@@ -48,11 +48,8 @@ OUTCOMES: Mapping[str, tuple[Collection[Kind], str]] = {
 class ActionModule(_host_action.HostAction):
     """Hold the checkout against the cluster."""
 
-    _supports_check_mode = True
-
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
-        result: dict[str, Any] = {**super().run(tmp, task_vars), "changed": False, "enough": True}
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        result: dict[str, Any] = {"changed": False, "enough": True}
         arguments, memory, claim = _arguments.validated(self, ARGUMENT_SPEC), _memory.read(), _folder.of_this_run().claim()
         if (arguments["provisional"] and memory.is_outdated) or (claim and memory.heard_for == claim.run and not arguments["again"]):
             return result

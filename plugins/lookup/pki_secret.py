@@ -64,8 +64,8 @@ from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _preview
 
 TERMS = {"service_account_key": _authority.SIGNING_KEY, "encryption_keys": _authority.ENCRYPTION_KEYS, "pool_authority_key": "pools/ca.key"}
 # In check mode, templates need values before the secrets exist.
@@ -82,7 +82,7 @@ class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[Any]:
         self.set_options(var_options=variables, direct=kwargs)
         store = _authority.AuthorityStore(self.get_option("pki_directory"), self.get_option("passphrase"))
-        check_mode = any((variables or {}).get(name) for name in ("ansible_check_mode", _preview.VARIABLE))
+        check_mode = bool((variables or {}).get("ansible_check_mode")) or _journal.phase_of(variables or {}) != _journal.APPLY
         return [self._secret(store, term, check_mode=check_mode) for term in terms]
 
     def _secret(self, store: _authority.AuthorityStore, term: str, *, check_mode: bool) -> Any:

@@ -7,11 +7,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: plan_note
-short_description: Add a change to the plan file of a run
+short_description: Note a change for the plan file and the summary of a run
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - For changes that no module of the stage C(preview) notes by itself. No host is contacted.
+  - For changes that no module describes by itself. No host is contacted.
+  - It reports the change, except in the stages C(preview) and C(verify). Its diff has the details.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
   - quorate.kubernetes._attributes.action

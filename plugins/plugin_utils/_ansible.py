@@ -76,6 +76,11 @@ def pipelines(action: Any) -> bool:
     return bool(action._is_pipelining_enabled("new"))
 
 
+def never_changes(task: Any) -> bool:
+    """Whether a task has C(changed_when: false)."""
+    return task.changed_when in (False, [False])
+
+
 def other_action(action: Any, plugin: str, *, module: str, arguments: Mapping[str, Any]) -> Any:
     """Another action plugin on the connection of an action, as if its task named this module and these arguments."""
     task = action._task.copy()

@@ -13,7 +13,7 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
 INSTALLER = "quorate:installer"
@@ -65,6 +65,7 @@ class ApiAction(_host_action.HostAction):
     """
 
     GROUP = INSTALLER_GROUP
+    PLACE = _journal.CLUSTER
 
     def _execute_module(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
         """Run a module. If the delegated master is lost, fail with its name. Ansible would report the task's own host as unreachable."""
@@ -141,14 +142,12 @@ class ApiAction(_host_action.HostAction):
 class InfoAction(ApiAction):
     """Runs a module that only reads from the Kubernetes API."""
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
-        result: dict[str, Any] = super().run(tmp, task_vars)
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         try:
             arguments = self.arguments(task_vars)
         except _authority.AuthorityError as error:
-            return {**result, "failed": True, "msg": str(error), "executions": 0}
-        return {**result, **self.poll(arguments, task_vars=task_vars, timeout=0, merge=first_with_last_wait)}
+            return {"failed": True, "msg": str(error), "executions": 0}
+        return self.poll(arguments, task_vars=task_vars, timeout=0, merge=first_with_last_wait)
 
     def arguments(self, task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """The arguments of the module on the host."""

@@ -5,35 +5,27 @@
 
 from __future__ import annotations
 
-import json
-import os
-import tempfile
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
 
 MODULE = "module"
 COMMAND = "command"
 
-VARIABLE = "_QUORATE_EXECUTIONS_JOURNAL"
-"""The environment variable with the path of the file. The worker processes of Ansible inherit it."""
+_FILE = "executions"
 
 
 def begin() -> None:
     """Record from now on."""
-    descriptor, os.environ[VARIABLE] = tempfile.mkstemp(prefix="quorate-executions-")
-    os.close(descriptor)
+    _run_folder.path(_FILE).touch()
 
 
 def note(*, host: str, kind: str, name: str) -> None:
     """Record one execution, if the callback is enabled."""
-    if path := os.environ.get(VARIABLE):
-        # Appending is atomic, so no lock is needed.
-        with open(path, "a", encoding="utf-8") as file:
-            file.write(json.dumps([host, kind, name]) + "\n")
+    if _run_folder.path(_FILE).exists():
+        _run_folder.append(_FILE, [[host, kind, name]])
 
 
 def end() -> list[list[str]]:
     """Return all recorded executions, and delete the file."""
-    path = os.environ.pop(VARIABLE)
-    with open(path, encoding="utf-8") as file:
-        executions = [json.loads(line) for line in file]
-    os.unlink(path)
+    executions = list(_run_folder.entries(_FILE))
+    _run_folder.path(_FILE).unlink()
     return executions

@@ -14,8 +14,7 @@ from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleE
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _executions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _executions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 
 INTERPRETER = "ansible_python_interpreter"
@@ -27,7 +26,7 @@ KEEPALIVES = "-o ServerAliveInterval=10 -o ServerAliveCountMax=3"
 """Without them, a task on a host that loses its power hangs for hours. Its run would hold the lock that the playbook heal needs."""
 
 
-class HostAction(ActionBase):
+class HostAction(_base.Action):
     """Runs modules without writing secrets to the disk of the host, and drops facts that the host may not set.
 
     Attributes:
@@ -47,7 +46,9 @@ class HostAction(ActionBase):
         execute = super()._execute_module
         result = connected(self, lambda: execute(*args, **kwargs), variables=variables)
         result = with_allowed_facts(result, facts=self.FACTS, shared=bool(self._task.run_once))
-        note_result(self, result, module=module, variables=variables)
+        if result.get("changed") and not self._task.check_mode:
+            # At once, because the run may be interrupted before the task ends.
+            self.notes.save(has_changed=True)
         if problem := _observation.problem(result):
             return {
                 "failed": True,
@@ -113,12 +114,6 @@ def count(action: ActionBase, *, kind: str, name: str) -> None:
     if action._connection.transport != "local":
         host = action._task.delegate_to or action._templar.available_variables["inventory_hostname"]
         _executions.note(host=str(host), kind=kind, name=str(name))
-
-
-def note_result(action: ActionBase, result: Mapping[str, Any], *, module: str, variables: Mapping[str, Any]) -> None:
-    """Tell the history of the run that a module has changed a host, or has failed. Messages are left out, because they may have secrets."""
-    if not action._task.check_mode and (outcomes := [key for key in ("changed", "failed") if result.get(key)]):
-        _folder.of_this_run().note(host=variables.get("inventory_hostname", ""), **dict.fromkeys(outcomes, module.rpartition(".")[2]))
 
 
 def with_silent_discovery(variables: dict[str, Any], *, delegate: str | None = None) -> dict[str, Any]:

@@ -26,12 +26,10 @@ class RestoredAction(_api.ApiAction):
 
     SECONDS: int
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
-        result: dict[str, Any] = super().run(tmp, task_vars)
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         try:
             arguments = {"since": int(time.time()), **self.public_arguments(), "identity": self.identity(task_vars)}
         except _authority.AuthorityError as error:
-            return {**result, "failed": True, "msg": str(error), "executions": 0}
+            return {"failed": True, "msg": str(error), "executions": 0}
         timeout = float(arguments.get("wait_timeout", self.SECONDS))
-        return {**result, **self.poll(arguments, task_vars=task_vars, timeout=timeout, merge=_together)}
+        return self.poll(arguments, task_vars=task_vars, timeout=timeout, merge=_together)

@@ -5,14 +5,13 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Mapping
 from typing import Any
 
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RunMemory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver
 
@@ -39,5 +38,5 @@ def expand(settings: Mapping[str, Any], observation: Mapping[str, Any]) -> tuple
 
 def resolver(action: ActionBase, settings: Mapping[str, Any], *, host: str, check: bool) -> Resolver:
     # Ansible creates this directory for each run, and deletes it at the end.
-    memory = RunMemory(os.path.join(_ansible.setting("DEFAULT_LOCAL_TMP"), "quorate-artifacts"), host=host)
+    memory = RunMemory(str(_run_folder.path("artifacts")), host=host)
     return Resolver(settings, check=check, progress=action._display.display, memory=memory)

@@ -17,7 +17,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim
 
 
@@ -28,9 +28,9 @@ class Folder:
     path: Path
 
     @property
-    def events(self) -> Path:
-        """What the run has done, a line of JSON each. The keepers release their claims when it is deleted."""
-        return self.path / "events"
+    def course(self) -> Path:
+        """Where the run begins in the journal, and how it has ended, a line of JSON each. The keepers release their claims when it is deleted."""
+        return self.path / "course"
 
     def keeper(self, host: str) -> Path:
         """The keeper of a host holds a lock on this file while it lives."""
@@ -38,7 +38,8 @@ class Folder:
 
     def begin(self, claim: _claim.Claim, *, hosts: Sequence[str]) -> None:
         self.path.mkdir(exist_ok=True)
-        self.events.touch()
+        if not self.course.exists():
+            self._append({"since": _journal.position()})
         self._write("claim", {"claim": dataclasses.asdict(claim), "hosts": list(hosts)})
 
     def claim(self) -> _claim.Claim | None:
@@ -49,11 +50,9 @@ class Folder:
     def hosts(self) -> list[str]:
         return list(self._read("claim").get("hosts", ()))
 
-    def note(self, **event: Any) -> None:
-        """Add an event for the history, if the run has the lock."""
-        with contextlib.suppress(FileNotFoundError), open(os.open(self.events, os.O_WRONLY | os.O_APPEND), "wb", buffering=0) as file:
-            # Appending is atomic, so no lock is needed.
-            file.write(json.dumps(event).encode() + b"\n")
+    def finish(self, *, absent: Sequence[str]) -> None:
+        """Tell the history that the run has come to its end, without these hosts."""
+        self._append({"absent": list(absent)})
 
     def offer(self, document: str, *, replaces_foreign: bool) -> None:
         """Have the keepers send the records of the cluster."""
@@ -90,6 +89,10 @@ class Folder:
     def held(self) -> set[str]:
         return set(self.hosts()).difference(self.missing())
 
+    def _append(self, entry: dict[str, Any]) -> None:
+        with self.course.open("ab", buffering=0) as file:
+            file.write(json.dumps(entry).encode() + b"\n")
+
     def _read(self, name: str) -> dict[str, Any]:
         try:
             return dict(json.loads((self.path / name).read_text("utf-8")))
@@ -102,4 +105,4 @@ class Folder:
 
 
 def of_this_run() -> Folder:
-    return Folder(Path(_ansible.setting("DEFAULT_LOCAL_TMP"), "quorate-lock"))
+    return Folder(_run_folder.path("lock"))

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: makes the record of a run from its events, and the report of the playbook history from records."""
+"""Private to quorate.kubernetes: makes the record of a run from its journal, and the report of the playbook history from records."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_shape import TEXT, by_name, fields, items
 
@@ -24,42 +25,47 @@ _FIELDS = {
 """Hosts keep their records, so a later version may only add fields."""
 
 
-def record(claim: _claim.Claim, events: Sequence[Mapping[str, Any]], *, over: bool, now: str) -> dict[str, Any] | None:
-    """The record of a run; None if it has changed nothing.
+class Run:
+    """What the journal says about the hosts of a run so far.
 
-    An event has C(host) with C(changed) or C(failed), which name a module, or with C(planned) or C(restarted), which have reasons by component.
-    The last one of a finished run has C(absent).
+    Attributes:
+        absent: the hosts that the run has finished without; None while it has not finished.
     """
-    changes: dict[str, dict[str, None]] = {}
-    for event in events:
-        if "changed" in event:
-            changes.setdefault(event["changed"], {})[event["host"]] = None
-    restarts = _restarts(events)
-    if not changes and not restarts:
-        return None
-    end = next((event for event in events if "absent" in event), None)
-    failures = [f"{event['failed']} on {event['host']}" for event in events if "failed" in event]
-    return {
-        "run": claim.run,
-        **claim.holder,
-        "until": now,
-        "state": FINISHED if end else FAILED if over else RUNNING,
-        "failure": failures[-1] if failures and not end else "",
-        "absent": end["absent"] if end else [],
-        "changes": {module: list(hosts) for module, hosts in changes.items()},
-        "restarts": restarts,
-    }
 
+    def __init__(self) -> None:
+        self.absent: list[str] | None = None
+        self._tasks: dict[str, tuple[_journal.Task, dict[str, str]]] = {}
 
-def _restarts(events: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]:
-    """The reasons that each host has reported. If it has not, because the run ended meanwhile, those of the plan."""
-    unanswered = {event["host"]: event for event in events if "planned" in event or "restarted" in event}
-    hosts: dict[tuple[str, str], dict[str, None]] = {}
-    for event in events:
-        reasons = event.get("planned", {}) if unanswered.get(event.get("host")) is event else {}
-        for component, reason in event.get("restarted", reasons).items():
-            hosts.setdefault((component, reason), {})[event["host"]] = None
-    return [{"component": component, "reason": reason, "hosts": list(names)} for (component, reason), names in hosts.items()]
+    def read(self, notes: Iterable[tuple[str, _journal.Task, Sequence[_journal.Change]]]) -> None:
+        """A restart that a host has never answered stays, with the reason of the plan."""
+        for identity, task, changes in notes:
+            if not task.is_check and not task.is_local:
+                self._tasks[identity] = task, {change.name: change.reason for change in changes if change.reason}
+
+    def record(self, claim: _claim.Claim, *, over: bool, now: str) -> dict[str, Any] | None:
+        """The record of the run; None if it has changed nothing. It has no messages, because they may have secrets."""
+        changes: dict[str, dict[str, None]] = {}
+        restarts: dict[tuple[str, str], dict[str, None]] = {}
+        failure = ""
+        for task, reasons in self._tasks.values():
+            if task.has_changed:
+                changes.setdefault(task.module, {})[task.host] = None
+            for restart in reasons.items():
+                restarts.setdefault(restart, {})[task.host] = None
+            failure = f"{task.module} on {task.host}" if task.has_failed else failure
+        if not changes and not restarts:
+            return None
+        has_finished = self.absent is not None
+        return {
+            "run": claim.run,
+            **claim.holder,
+            "until": now,
+            "state": FINISHED if has_finished else FAILED if over else RUNNING,
+            "failure": "" if has_finished else failure,
+            "absent": self.absent or [],
+            "changes": {module: list(hosts) for module, hosts in changes.items()},
+            "restarts": [{"component": name, "reason": reason, "hosts": list(hosts)} for (name, reason), hosts in restarts.items()],
+        }
 
 
 def merged(records: Iterable[Any], *, most: int) -> list[dict[str, Any]]:

@@ -15,9 +15,10 @@ import json
 import os
 import signal
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import IO
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _folder, _history, _run_lock
 
 POLL_SECONDS = 0.05
@@ -36,19 +37,23 @@ class Keeper:
         """C(records) is the document that the host has. It is None if the keys of this run have not signed it."""
         self._claim, self._host, self._folder, self._ask, self._join = claim, host, folder, ask, join
         self._records, self._offer_time = records, 0
-        self._terminated = False
+        self._terminated, self._history = False, _history.Run()
 
     def start(self, *, process: int) -> None:
         """Start the keeper for the run with this process ID."""
         started = _run_lock.started(process)
-        # Both files stay open, because the folder is deleted before the last record is sent.
-        with self._folder.events.open("rb") as events, self._folder.keeper(self._host).open("wb") as alive:
+        # These files stay open, because their folders are deleted before the last record is sent.
+        with (
+            self._folder.course.open("rb") as course,
+            _journal.path().open("rb") as journal,
+            self._folder.keeper(self._host).open("wb") as alive,
+        ):
             fcntl.flock(alive, fcntl.LOCK_EX)
             if os.fork():
                 return
             try:
                 self._detach()
-                self._keep(events, runs=lambda: _run_lock.still_runs(process, since=started))
+                self._keep(course, journal, runs=lambda: _run_lock.still_runs(process, since=started))
             finally:
                 # Never return into the task.
                 os._exit(0)
@@ -64,11 +69,12 @@ class Keeper:
     def _terminate(self, *_signal: object) -> None:
         self._terminated = True
 
-    def _keep(self, events: IO[bytes], *, runs: Callable[[], bool]) -> None:
-        while self._sleep(events, runs=runs):
+    def _keep(self, course: IO[bytes], journal: IO[bytes], *, runs: Callable[[], bool]) -> None:
+        journal.seek(json.loads(course.readline())["since"])
+        while self._sleep(course, runs=runs):
             asked, document = time.time(), self._new_document()
             # Only runs on workers share a host with other runs.
-            former, record = self._records if self._claim.workers else None, self._record(events, over=False)
+            former, record = self._records if self._claim.workers else None, self._record(course, journal, over=False)
             answer = self._ask(_claim.script(self._claim, "renew", record=record, document=document, former=former))
             if answer.records == _claim.SAVED:
                 self._records = document
@@ -78,7 +84,7 @@ class Keeper:
             with contextlib.suppress(OSError):  # the run may have ended meanwhile
                 self._folder.answered(self._host, answer, asked=asked)
                 self._folder.saw_offer(self._host, self._offer_time)
-        self._ask(_claim.script(self._claim, "release", record=self._record(events, over=True)))
+        self._ask(_claim.script(self._claim, "release", record=self._record(course, journal, over=True)))
 
     def _new_document(self) -> str:
         """What the run offers, unless the host has it already."""
@@ -88,10 +94,10 @@ class Keeper:
         document = self._join(offer["document"], self._records) if self._claim.workers and self._records else str(offer["document"])
         return document if document != self._records else ""
 
-    def _sleep(self, events: IO[bytes], *, runs: Callable[[], bool]) -> bool:
+    def _sleep(self, course: IO[bytes], *, runs: Callable[[], bool]) -> bool:
         """Wait for the next renewal, or for new records. Returns False as soon as the run is over."""
         began = looked = time.monotonic()
-        while not self._terminated and os.fstat(events.fileno()).st_nlink and self._folder.events.exists():
+        while not self._terminated and os.fstat(course.fileno()).st_nlink and self._folder.course.exists():
             if self._folder.offer_time() != self._offer_time:
                 if self._new_document():
                     return True
@@ -106,7 +112,15 @@ class Keeper:
             time.sleep(POLL_SECONDS)
         return False
 
-    def _record(self, events: IO[bytes], *, over: bool) -> dict[str, object] | None:
-        events.seek(0)
-        found = [json.loads(line) for line in events if line.endswith(b"\n")]
-        return _history.record(self._claim, found, over=over, now=_run_lock.now())
+    def _record(self, course: IO[bytes], journal: IO[bytes], *, over: bool) -> dict[str, object] | None:
+        self._history.read(_journal.parse(_whole_lines(journal)))
+        for line in _whole_lines(course):
+            self._history.absent = json.loads(line)["absent"]
+        return self._history.record(self._claim, over=over, now=_run_lock.now())
+
+
+def _whole_lines(file: IO[bytes]) -> Iterator[bytes]:
+    """The lines that were added since the last call. One that is being written is left for the next call."""
+    while (line := file.readline()).endswith(b"\n"):
+        yield line
+    file.seek(-len(line), os.SEEK_CUR)

@@ -11,12 +11,10 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import hmac
-import json
-import os
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation, _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _checkout
@@ -91,17 +89,11 @@ def joined(offered: str, stored: str) -> str:
 
 
 def read() -> Memory:
-    values = json.loads(_local.read(_path()) or b"{}")
+    values = _run_folder.read("records", {})
     return Memory(**{**values, "found": _document.Document(**values.get("found", {}))})
 
 
 @contextlib.contextmanager
 def changing() -> Iterator[Memory]:
     yield (memory := read())
-    with open(new := f"{_path()}.{os.getpid()}", "w", encoding="utf-8") as file:
-        json.dump(dataclasses.asdict(memory), file)
-    os.replace(new, _path())
-
-
-def _path() -> str:
-    return os.path.join(_ansible.setting("DEFAULT_LOCAL_TMP"), "quorate-records.json")
+    _run_folder.write("records", dataclasses.asdict(memory))

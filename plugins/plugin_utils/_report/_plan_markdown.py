@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file
 
 MOST_BYTES = 60_000
@@ -56,7 +57,7 @@ def _sections(plan: _plan_file.Document) -> Iterable[str]:
     for entry in plan["changes"]:
         for host in entry["digests"]:
             of_host.setdefault(host, {})[_plan_file.words(entry)] = entry["details"]
-    if of_cluster := of_host.pop(_plan_file.CLUSTER, None):
+    if of_cluster := of_host.pop(_journal.CLUSTER, None):
         yield "### Cluster\n\n" + _block(_changes([of_cluster]))
     groups: dict[tuple[str, ...], list[str]] = {}
     for host, changes in sorted(of_host.items()):

@@ -38,6 +38,11 @@ def reasons(found: Any, components: Sequence[Component]) -> dict[str, str]:
     return {name: one_line(str(reason)) for name, reason in _of_components(found, components).items() if reason}
 
 
+def actions(found: Any, components: Sequence[Component]) -> dict[str, str]:
+    """What a host says that it has done with each component."""
+    return {name: one_line(str(action)) for name, action in _of_components(found, components).items()}
+
+
 def explanations(host: str, why: Mapping[str, str], *, preview: bool) -> list[str]:
     """Messages that say why components are restarted. Only the host knows which flags its units had."""
     return [f"{host}: {name} {'would be' if preview else 'was'} restarted ({reason})" for name, reason in why.items()]

@@ -8,21 +8,18 @@ Settings may contain weak secrets. So each digest in the file is an HMAC with a 
 
 from __future__ import annotations
 
-import dataclasses
-import hashlib
 import hmac
 import json
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import UNCHANGED
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._journal import CLUSTER, Change, digest
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
 
 FORMAT = "quorate.kubernetes.plan/1"
 DRIFT, NO_DRIFT, INCOMPLETE = "drift", "no_drift", "incomplete"
-CLUSTER = ""
-"""In place of the host, for a change that belongs to the whole cluster."""
 
 SHOWN_DIFFERENCES = 30
 
@@ -31,33 +28,6 @@ Document = Mapping[str, Any]
 
 class PlanFileError(Exception):
     """A plan file cannot be used. The message continues a sentence that begins with its path."""
-
-
-@dataclasses.dataclass(frozen=True)
-class Change:
-    """One thing that a run would change.
-
-    Attributes:
-        host: its name in the inventory, or L(CLUSTER).
-        kind: such as C(component) or C(certificate).
-        name: which one of this kind.
-        action: what happens to it.
-        content: L(digest) of what it is afterwards. It never reaches a plan file.
-        details: lines for people, which are not compared.
-    """
-
-    host: str
-    kind: str
-    name: str
-    action: str
-    content: str = ""
-    details: Sequence[str] = ()
-
-
-def digest(value: Any, *, run: str = "") -> str:
-    """The digest of plain data, without the token of the run. The token of a new etcd cluster contains it."""
-    text = json.dumps(value, sort_keys=True)
-    return hashlib.sha256((text.replace(run, "") if run else text).encode()).hexdigest()
 
 
 def key_from(secret: str) -> bytes:
@@ -156,12 +126,20 @@ def words(entry: Mapping[str, Any]) -> str:
 def differences(approved: Document, current: Document) -> list[str]:
     """How the current plan differs from the approved one, for people. Hosts with the same difference share a line."""
     before, now = _digests(approved), _digests(current)
-    hosts: dict[str, list[str]] = {}
+    found = []
     for host, what in sorted({*before, *now}):
         if before.get((host, what)) != now.get((host, what)):
             how = "has other content" if (host, what) in now else "is approved, but this run would not do it"
-            hosts.setdefault(f"{what} {how if (host, what) in before else 'is not in the approved plan'}", []).append(host)
-    lines = [f"{'cluster' if names == [CLUSTER] else show_hosts(names)}: {what}" for what, names in hosts.items()]
+            found.append((host, f"{what} {how if (host, what) in before else 'is not in the approved plan'}"))
+    return by_hosts(found)
+
+
+def by_hosts(found: Iterable[tuple[str, str]]) -> list[str]:
+    """Lines from pairs of a host and a text. Hosts with the same text share a line."""
+    hosts: dict[str, set[str]] = {}
+    for host, what in found:
+        hosts.setdefault(what, set()).add(host)
+    lines = [f"{'cluster' if names == {CLUSTER} else show_hosts(names)}: {one_line(what)}" for what, names in hosts.items()]
     more = len(lines) - SHOWN_DIFFERENCES
     return [*lines[:SHOWN_DIFFERENCES], *([f"And {more} more."] if more > 0 else [])]
 

@@ -49,7 +49,7 @@ class ActionModule(_host_action.HostAction, Connection):
     def _use_pipelining(self):
         pass
 
-    def run(self, tmp=None, task_vars=None):
+    def perform(self, task_vars):
         return self._execute_module(task_vars=task_vars)
 """
 REPLACED = ("components", "host_module", "manifests", "node")

@@ -8,7 +8,7 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import backup_check
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _state
@@ -32,7 +32,7 @@ def check(tmp_path, monkeypatch):
         arguments = {name: option.get("default") for name, option in backup_check.ActionModule.ARGUMENT_SPEC.items()}
         arguments |= {"archive": str(archive), "snapshot": str(snapshot), "passphrase": PASSPHRASE, "pki_directory": str(tmp_path / "pki")}
         action, topology = SimpleNamespace(_task=SimpleNamespace(check_mode=False)), {"directory": str(tmp_path), "remote": dict(remote)}
-        result = backup_check.ActionModule.decide(action, {**arguments, **changes}, {"cluster_topology": topology})
+        result = backup_check.ActionModule.work(action, {**arguments, **changes}, {"cluster_topology": topology})
         return result["backup"], bool(result["problem"]), len(result.get("warnings", ()))
 
     return run
@@ -64,5 +64,5 @@ def test_warning_if_the_clock_is_behind(check, tmp_path):
 
 def test_remote_needs_the_same_keys(check, monkeypatch):
     monkeypatch.setattr(_state.State, "newest_keys", lambda _self: {})
-    with pytest.raises(_decision.Refused, match="has other CAs or keys"):
+    with pytest.raises(_base.Refused, match="has other CAs or keys"):
         check(b"not encrypted", remote={"path": "/mnt/backups", "owner": {}, "snapshot": ""})

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action.etcd_bootstrap import BOOTSTRAP, decisions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._decision import Refused
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._base import Refused
 
 LOG = "/var/lib/etcd/member/wal"
 TOPOLOGY: dict[str, Any] = {"run": "now", "etcd": ["m1", "m2"], "masters": ["m1", "m2"], "hosts": {"m1": {}, "m2": {}}}

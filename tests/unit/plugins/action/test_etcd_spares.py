@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action.etcd_spares import pair
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._decision import Refused
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._base import Refused
 from tests import observations
 
 DATA = "/var/lib/etcd/member"

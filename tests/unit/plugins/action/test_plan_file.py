@@ -8,18 +8,23 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import plan_file
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _plan_file, _preview, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
 
 HOSTS = ["m1", "w1"]
-CHANGE = _plan_file.Change("m1", "component", "kubelet", "restart")
+CHANGE = {"kind": "component", "name": "kubelet", "action": "restart"}
 
 
 @pytest.fixture
 def call(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
 
-    def run(state, *, check=True, changes=(), alive=tuple(HOSTS), limit=tuple(HOSTS), left_out=(), **settings):
-        monkeypatch.setattr(_preview, "changes", lambda: list(changes))
+    def run(state, *, check=True, changes=(), real=(), alive=tuple(HOSTS), limit=tuple(HOSTS), left_out=(), **settings):
+        for phase, found in ((_journal.PREVIEW, changes), (_journal.APPLY, real)):
+            notes = _journal.Notes(_journal.Task(host="m1", name="Change it", phase=phase))
+            for change in found:
+                notes.add(**change)
+            notes.save()
         cluster = _model.Cluster(hosts=HOSTS, only_workers=["w1"], may_leave_out=1)
         plan = _model.Plan(cluster=cluster, preview=_model.Preview(survey=_model.Survey(hosts=HOSTS)), decided=["preview_changes"])
         pipeline = {"json": "", "markdown": "", "approved": "", "fail_on_drift": False, **settings}
@@ -65,6 +70,8 @@ def test_plan_of_an_earlier_check_is_deleted(call, tmp_path):
     [
         pytest.param({}, "no_drift", False, id="no drift"),
         pytest.param({"changes": [CHANGE]}, "drift", True, id="drift"),
+        pytest.param({"changes": [CHANGE], "real": [CHANGE]}, "drift", True, id="drift that the real stages show too"),
+        pytest.param({"changes": [{**CHANGE, "host": _journal.CONTROL_NODE}]}, "no_drift", False, id="file of the control node"),
         pytest.param({"alive": ["m1"], "limit": ["m1"]}, "incomplete", True, id="limit"),
         pytest.param({"alive": ["m1"]}, "incomplete", False, id="unreachable, which has its own exit code"),
         pytest.param({"alive": ["m1"], "limit": ["m1"], "left_out": ["w1"]}, "incomplete", False, id="left out, likewise"),
@@ -73,3 +80,10 @@ def test_plan_of_an_earlier_check_is_deleted(call, tmp_path):
 def test_result_of_a_check(call, tmp_path, given, result, fails):
     assert call("written", json="a", fail_on_drift=True, **given).get("failed", False) == fails
     assert json.loads((tmp_path / "a").read_text())["result"] == result
+
+
+def test_no_plan_is_written_if_the_preview_lacks_a_change(call, tmp_path):
+    result = call("written", json="a", markdown="b", changes=[CHANGE], real=[CHANGE, {**CHANGE, "name": "etcd"}])
+    assert result["failed"]
+    assert result["msg"].splitlines()[1:-1] == ['m1: "component etcd: restart", in the task "Change it"']
+    assert not list(tmp_path.iterdir())

@@ -4,45 +4,60 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _history
 
 HOLDER = {"user": "anna", "machine": "laptop", "playbook": "site", "since": "09:15", "limit": "", "commit": "0123abc"}
-RESTART = [
-    {"host": "m1", "planned": {"etcd": "changed: etcd.service"}},
-    {"host": "m1", "changed": "components"},
-    {"host": "m1", "restarted": {"etcd": "changed: flag --a"}},
-]
+
+
+def note(host, module="components", *, reason="", **state):
+    changes = [_journal.Change(host, "component", "etcd", "restart", reason=reason)] if reason else []
+    return host + module, _journal.Task(host=host, module=module, **state), changes
+
+
+RESTART = [note("m1", reason="changed: etcd.service"), note("m1", reason="changed: flag --a", has_changed=True)]
 BEGIN = ["09:15 site, by anna on laptop, commit 0123abc", "  changed components on m1", "  restarted etcd on m1 (changed: flag --a)"]
 
 
-def record(events, *, run="1", over=True, now="09:20"):
-    return _history.record(_claim.Claim(run, HOLDER), events, over=over, now=now)
-
-
-def test_run_without_changes_has_no_record():
-    assert record([{"host": "m1", "planned": {}}, {"host": "m1", "failed": "etcd_quorum"}, {"absent": []}]) is None
+def record(notes, *, absent=None, run="1", over=True, now="09:20"):
+    (found := _history.Run()).read(notes)
+    found.absent = absent
+    return found.record(_claim.Claim(run, HOLDER), over=over, now=now)
 
 
 @pytest.mark.parametrize(
-    ("events", "over", "end"),
+    "notes",
     [
-        ([{"absent": []}], True, ["  finished at 09:20"]),
-        ([{"host": "w1", "failed": "node"}, {"absent": ["w1"]}], True, ["  finished at 09:20, without w1"]),
-        ([{"host": "m2", "failed": "node"}], True, ["  failed or was interrupted at 09:20; the last failure was node on m2"]),
-        ([], False, ["  has no end: it still runs, or its control node was lost after 09:20"]),
+        pytest.param([note("m1"), note("m1", "etcd_quorum", has_failed=True)], id="failure"),
+        pytest.param([note("m1", reason="changed: etcd.service"), note("m1")], id="restart that the host did not need"),
+        pytest.param([note("m1", reason="changed: etcd.service", has_changed=True, is_check=True)], id="preview"),
+        pytest.param([note("m1", "kubeconfig", has_changed=True, is_local=True)], id="file of the control node"),
+    ],
+)
+def test_run_without_changes_has_no_record(notes):
+    assert record(notes, absent=[]) is None
+
+
+@pytest.mark.parametrize(
+    ("notes", "state", "end"),
+    [
+        ([], {"absent": []}, ["  finished at 09:20"]),
+        ([note("w1", "node", has_failed=True)], {"absent": ["w1"]}, ["  finished at 09:20, without w1"]),
+        ([note("m2", "node", has_failed=True)], {}, ["  failed or was interrupted at 09:20; the last failure was node on m2"]),
+        ([], {"over": False}, ["  has no end: it still runs, or its control node was lost after 09:20"]),
         (
-            [{"host": "m2", "planned": {"etcd": "changed: etcd.service"}}],
-            True,
+            [note("m2", reason="changed: etcd.service")],
+            {},
             ["  restarted etcd on m2 (changed: etcd.service)", "  failed or was interrupted at 09:20"],
         ),
     ],
 )
-def test_report_says_how_a_run_has_ended(events, over, end):
-    assert _history.lines([record([*RESTART, *events], over=over)]) == [*BEGIN, *end]
+def test_report_says_how_a_run_has_ended(notes, state, end):
+    assert _history.lines([record([*RESTART, *notes], **state)]) == [*BEGIN, *end]
 
 
 def test_last_copy_of_each_of_the_newest_runs_counts():
-    done = record([*RESTART, {"absent": []}], run="3")
+    done = record(RESTART, absent=[], run="3")
     copies = [done, record(RESTART, run="3", over=False), record(RESTART, run="1"), record(RESTART, run="2")]
     assert [(one["run"], one["state"]) for one in _history.merged(copies, most=2)] == [("2", "failed"), ("3", "finished")]
 

@@ -7,11 +7,12 @@ import json
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file
 
 KEY = _plan_file.key_from("secret")
-KUBELET = _plan_file.Change("w1", "component", "kubelet", "restart", _plan_file.digest("password"), ["a reason"])
+KUBELET = _journal.Change("w1", "component", "kubelet", "restart", _journal.digest("password"), ["a reason"])
 WORDS = '"component kubelet: restart"'
 
 
@@ -64,7 +65,7 @@ def test_digests_need_the_key():
 
 
 def test_token_of_the_run_is_no_content():
-    assert _plan_file.digest({"token": "one-6f1e"}, run="6f1e") == _plan_file.digest({"token": "one-77aa"}, run="77aa")
+    assert _journal.digest({"token": "one-6f1e"}, run="6f1e") == _journal.digest({"token": "one-77aa"}, run="77aa")
 
 
 @pytest.mark.parametrize(

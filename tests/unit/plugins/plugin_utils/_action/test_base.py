@@ -1,0 +1,82 @@
+"""What the base class of all actions tells the journal, and what it reports."""
+
+from __future__ import annotations
+
+from unittest import mock
+
+import pytest
+from ansible import constants
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _gate
+
+PHASES = (_journal.PREVIEW, _journal.APPLY, _journal.VERIFY)
+OWN = {"kind": "object", "name": "Secret a", "action": "apply", "content": "secret"}
+CHANGED = {"changed": True, "diff": {"prepared": "step\n"}}
+
+
+@pytest.fixture(autouse=True)
+def _own_run(tmp_path, monkeypatch):
+    monkeypatch.setattr(constants, "DEFAULT_LOCAL_TMP", str(tmp_path))
+
+
+def run(result=CHANGED, *, notes=(), variables=(), module="new", **keywords):
+    class Action(_base.Action):
+        def perform(self, _task_vars):
+            for one in notes:
+                self.notes.add(**one)
+            return {**result, "was_check": self._task.check_mode}
+
+    keywords = {"check_mode": False, "diff": False, "run_once": False, "changed_when": [], "args": {}, **keywords}
+    task = mock.MagicMock(action=f"quorate.kubernetes.{module}", async_val=0, **keywords)
+    task.name = "Do it"
+    return Action(task, mock.MagicMock(), mock.MagicMock(), None, None, None).run(None, {"inventory_hostname": "m1", **dict(variables)})
+
+
+@pytest.mark.parametrize(
+    ("given", "keys"),
+    [
+        pytest.param({}, [("m1", "task", "Do it")], id="change that is not described"),
+        pytest.param({"run_once": True}, [("", "task", "Do it")], id="on any host"),
+        pytest.param({"notes": [OWN]}, [("m1", "object", "Secret a")], id="described"),
+        pytest.param({"result": {"changed": False}}, [], id="no change"),
+        pytest.param({"changed_when": [False]}, [], id="the task says that it is none"),
+        pytest.param({"check_mode": True, "variables": {"ansible_check_mode": True}}, [("m1", "task", "Do it")], id="check"),
+        pytest.param({"check_mode": True, "notes": [OWN]}, [], id="question within a real run"),
+    ],
+)
+def test_each_change_is_noted(given, keys):
+    run(**given)
+    assert [change.key for change in _journal.changes(phase=_journal.APPLY)] == keys
+
+
+@pytest.mark.parametrize("phase", [_journal.PREVIEW, _journal.VERIFY])
+def test_comparisons_neither_make_nor_report_a_change(phase):
+    assert run(notes=[OWN], variables={"__cluster_phase": phase}) == {"changed": False, "was_check": True}
+    assert {one: len(_journal.changes(phase=one)) for one in PHASES} == {one: int(one == phase) for one in PHASES}
+    assert "secret" not in _journal.path().read_text()
+
+
+@pytest.mark.parametrize(
+    ("given", "planned", "passes"),
+    [
+        pytest.param({"notes": [OWN]}, ("m1", "object", "Secret a"), True, id="planned"),
+        pytest.param({"notes": [OWN]}, ("m2", "object", "Secret a"), False, id="planned on another host"),
+        pytest.param({"notes": [OWN]}, ("m1", "object", "Secret b"), False, id="another one of its kind"),
+        pytest.param({}, ("m1", "component", "etcd"), False, id="unknown module"),
+        pytest.param({"module": "etcd_member"}, ("m1", "member", "etcd"), True, id="means"),
+        pytest.param({"module": "etcd_member"}, ("m1", "component", "kubelet"), False, id="means of something else"),
+        pytest.param({"module": "timer", "args": {"name": "a"}}, ("m1", "file", "/etc/systemd/system/a.timer"), True, id="timer"),
+        pytest.param({"notes": [{**OWN, "host": _journal.CONTROL_NODE}]}, (), True, id="file of the control node"),
+        pytest.param({"variables": {"__cluster_hook": "after_run"}}, (), True, id="hook"),
+    ],
+)
+def test_gate_passes_only_what_is_planned(given, planned, passes):
+    run(**given)
+    assert (not _gate.beyond([planned])) == passes
+
+
+def test_gate_ignores_tasks_before_the_playbook():
+    run()
+    _gate.begin()
+    assert _gate.beyond([]) == []
