@@ -39,15 +39,15 @@ _value:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure, _restarts
 
 
 def failure_report(_input: Sequence[str], hostvars: Mapping[str, Any]) -> str:
     results = {name: hostvars[name].get("ansible_failed_result") or {} for name in _input}
-    topologies = (hostvars[name].get("cluster_topology") for name in _input)
-    topology: Mapping[str, Any] = next(filter(None, topologies), {})
+    topologies = (_cluster_topology.find(hostvars[name]) for name in _input)
+    topology = next(filter(None, topologies), None)
     settings = _ansible.command_line()
     command = _failure.command(
         list(settings.get("args") or []),

@@ -59,12 +59,14 @@ import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness
 
 
 def host_preparation(
-    _input: Mapping[str, Any], *, host: str, observation: Mapping[str, Any], packages: Mapping[str, str], networks: Sequence[str] | None
+    _input: Topology, *, host: str, observation: Observation, packages: Mapping[str, str], networks: Sequence[str] | None
 ) -> dict[str, list[Any]]:
     kinds = _input["hosts"][host]["kinds"]
     # A host that is only a member of etcd needs openssl for its keys.
@@ -87,13 +89,13 @@ def host_preparation(
     }
 
 
-def _missing(needed: Mapping[str, str], observation: Mapping[str, Any]) -> list[str]:
+def _missing(needed: Mapping[str, str], observation: Observation) -> list[str]:
     names = _fitness.RED_HAT_NAMES if observation["probes"]["/etc/redhat-release"] == "filled" else {}
     absent = {command for command, path in observation["commands"].items() if not path}
     return list(dict.fromkeys(names.get(package, package) for command, package in needed.items() if command in absent))
 
 
-def _firewalld(hosts: Sequence[str], pods: Sequence[str], contents: Mapping[str, Any]) -> list[tuple[str, list[str]]]:
+def _firewalld(hosts: Sequence[str], pods: Sequence[str], contents: Mapping[str, str | None]) -> list[tuple[str, list[str]]]:
     """Each network that firewalld would block, with a command that lets it in. Its zone trusted accepts all connections."""
     trusted = re.findall(r'address="([^"]+)"', contents["/etc/firewalld/zones/trusted.xml"] or "")
     # First until the next boot, then for good. So the next run repeats both if this one is killed between them.
@@ -105,7 +107,7 @@ def _firewalld(hosts: Sequence[str], pods: Sequence[str], contents: Mapping[str,
     ]
 
 
-def _ufw(hosts: Sequence[str], pods: Sequence[str], contents: Mapping[str, Any]) -> list[tuple[str, list[str]]]:
+def _ufw(hosts: Sequence[str], pods: Sequence[str], contents: Mapping[str, str | None]) -> list[tuple[str, list[str]]]:
     """The same for ufw. The pod network adds the rules for the packets that a node forwards."""
     rules = "\n".join(contents.get(f"/etc/ufw/{name}.rules") or "" for name in ("user", "user6"))
     accepted = re.findall(r"(?m)^-A ufw6?-user-input -s ([0-9a-f:./]+) -j ACCEPT$", rules)

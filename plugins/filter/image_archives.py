@@ -39,11 +39,13 @@ _value:
   sample: [/opt/quorate/pause/3.10/pause.tar, /opt/quorate/coredns/1.14.7/coredns.tar]
 """
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 
-def image_archives(_input: Mapping[str, Any], *, host: str) -> list[str]:
+
+def image_archives(_input: Topology, *, host: str) -> list[str]:
     folder = _input["binaries"]["kubernetes"].rsplit("/", 2)[0]
     images = ["pause", "coredns"]
     if "metrics_server" in _input["hosts"][host]["kinds"]:

@@ -31,15 +31,17 @@ _value:
   sample: {name: m1, labels: {node-role.kubernetes.io/control-plane: ""}, taints: []}
 """
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host
 
 ROLE_LABELS = {"master": "node-role.kubernetes.io/control-plane", "worker": "node-role.kubernetes.io/worker"}
 
 
-def node_object(_input: Mapping[str, Any]) -> dict[str, Any]:
+def node_object(_input: Host) -> dict[str, Any]:
     roles = {label: "" for kind, label in ROLE_LABELS.items() if kind in _input["kinds"]}
-    places = {f"topology.kubernetes.io/{place}": _input[place] for place in ("zone", "region") if _input[place]}
+    places = {f"topology.kubernetes.io/{place}": name for place, name in (("zone", _input["zone"]), ("region", _input["region"])) if name}
     return {"name": _input["name"], "labels": {**roles, **places, **_input["labels"]}, "taints": list(_input["taints"])}
 
 

@@ -50,12 +50,13 @@ _value:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Optional
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Pool
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _update_plan
 
 
 def pool_plan(
-    _input: Sequence[Mapping[str, Any]], *, pools: Mapping[str, Any], revisions: Optional[Mapping[str, str]] = None, batch: str = "1"
+    _input: Sequence[Mapping[str, Any]], *, pools: Mapping[str, Pool], revisions: Optional[Mapping[str, str]] = None, batch: str = "1"
 ) -> dict[str, Any]:
     return _update_plan.plan(plain(_input), pools=plain(pools), revisions=revisions or {}, batch=batch)
 

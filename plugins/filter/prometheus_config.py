@@ -30,14 +30,15 @@ _value:
   type: dict
 """
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _scraping
 
 
 class FilterModule:
     """The filter prometheus_config."""
 
-    def filters(self) -> dict[str, Callable[[Mapping[str, Any]], Any]]:
+    def filters(self) -> dict[str, Callable[[Topology], Any]]:
         return {"prometheus_config": _scraping.prometheus}

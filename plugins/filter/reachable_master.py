@@ -43,9 +43,10 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 
 
-def reachable_master(_input: Mapping[str, Any], groups: Mapping[str, Sequence[str]] | Sequence[str]) -> str:
+def reachable_master(_input: Topology, groups: Mapping[str, Sequence[str]] | Sequence[str]) -> str:
     masters = [str(name) for name in _input["masters"]]
     reachable = groups.get(_groups.MASTERS) or () if isinstance(groups, Mapping) else groups
     return next((name for name in masters if name in reachable), masters[0])

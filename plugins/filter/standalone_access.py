@@ -33,13 +33,14 @@ _value:
   elements: dict
 """
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _standalone
 
 
-def standalone_access(_input: Mapping[str, Any]) -> list[dict[str, Any]]:
+def standalone_access(_input: Topology) -> list[dict[str, Any]]:
     of_pools = ["node", *_input["network"]["node_kinds"]] if _input["pools"] else []
     return list(_standalone.access(of_pools=of_pools))
 

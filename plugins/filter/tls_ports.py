@@ -43,13 +43,14 @@ _value:
   sample: {"192.0.2.21:10250": /etc/kubernetes/kubelet/serving.crt}
 """
 
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._ports import ETCD_CLIENT, ETCD_PEER, LOOPBACK
 
 
-def tls_ports(_input: Mapping[str, Any], *, host: str, certificates: Collection[str]) -> dict[str, str]:
+def tls_ports(_input: Topology, *, host: str, certificates: Collection[str]) -> dict[str, str]:
     address = _input["hosts"][host]["address"]
     by_kind = {
         "etcd": {f"{address}:{ETCD_CLIENT}": "/etc/etcd/pki/server.crt", f"{address}:{ETCD_PEER}": "/etc/etcd/pki/peer.crt"},

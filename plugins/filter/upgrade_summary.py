@@ -43,11 +43,12 @@ import dataclasses
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _restarts
 
 
-def upgrade_summary(_input: Mapping[str, Any], hostvars: Mapping[str, Any]) -> dict[str, Any]:
+def upgrade_summary(_input: Topology, hostvars: Mapping[str, Any]) -> dict[str, Any]:
     found = _restarts.restarts(_observation.of_cluster(_input, hostvars))
     return {"lines": _restarts.summary(found), "restarts": [dataclasses.asdict(restart) for restart in found]}
 

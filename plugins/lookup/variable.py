@@ -46,6 +46,7 @@ from typing import Any, Optional
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variables import VariableError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
@@ -55,7 +56,7 @@ class LookupModule(LookupBase):
 
     def run(self, terms: list[Any], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[Any]:
         self.set_options(direct=kwargs)
-        topology = self.get_option("topology")
+        topology: Topology = self.get_option("topology")
         evaluator = _expressions.Evaluator(
             self._templar, {**(variables or {}), "cluster_topology": topology, "inventory_dir": topology["inventory_directory"]}
         )

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _keys, _snapshot, _snapshot_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state, _state
 
@@ -42,7 +42,7 @@ class Backups:
 
     @classmethod
     def of(cls, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> Backups:
-        topology, sources = task_vars["cluster_topology"], task_vars.get("ansible_inventory_sources") or []
+        topology, sources = _cluster_topology.of(task_vars), task_vars.get("ansible_inventory_sources") or []
         return cls(
             directory=topology["directory"],
             remote=_client.Remote(topology["remote"]["path"], arguments["remote_settings"]) if topology["remote"] else None,

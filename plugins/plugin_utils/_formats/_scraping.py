@@ -11,6 +11,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 
 METRICS = "node_metrics"
 """Kind of the hosts that give access to the metrics on their loopback address."""
@@ -36,7 +37,7 @@ class Job:
     server_name: str = ""
 
 
-def jobs(topology: Mapping[str, Any]) -> Iterator[Job]:
+def jobs(topology: Topology) -> Iterator[Job]:
     """All jobs of a cluster. Hosts without C(node_metrics) have only those that need no proxy."""
     hosts = {name: topology["hosts"][name] for name in topology["in_use"]}
     local = {
@@ -61,7 +62,7 @@ def jobs(topology: Mapping[str, Any]) -> Iterator[Job]:
             yield Job("cadvisor", targets, path="/metrics/cadvisor")
 
 
-def prometheus(topology: Mapping[str, Any]) -> dict[str, Any]:
+def prometheus(topology: Topology) -> dict[str, Any]:
     """The configuration file of Prometheus. The files that it names are in the same folder."""
     tls = {"ca_file": "ca.crt", "cert_file": "client.crt", "key_file": "client.key"}
     return {
@@ -80,7 +81,7 @@ def prometheus(topology: Mapping[str, Any]) -> dict[str, Any]:
     }
 
 
-def operator(topology: Mapping[str, Any], rules: Mapping[str, Any]) -> list[dict[str, Any]]:
+def operator(topology: Topology, rules: Mapping[str, Any]) -> list[dict[str, Any]]:
     """The same as objects of the Prometheus Operator. The client certificate is in the Secret C(SECRET)."""
 
     def secret(key: str) -> dict[str, Any]:

@@ -11,7 +11,7 @@ import subprocess
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _run_lock
 
 USER_VARIABLES = ("GITLAB_USER_LOGIN", "GITHUB_ACTOR", "SUDO_USER")
@@ -28,7 +28,7 @@ def of_this_run(variables: Mapping[str, Any]) -> dict[str, str]:
         "since": _run_lock.now(),
         "playbook": " ".join(os.path.basename(str(path)).removeprefix("quorate.kubernetes.") for path in options.get("args") or ()),
         "limit": str(options.get("subset") or ""),
-        "commit": commit(variables["cluster_topology"]["inventory_directory"]),
+        "commit": commit(_cluster_topology.of(variables)["inventory_directory"]),
     }
 
 

@@ -11,13 +11,16 @@ import urllib.parse
 from collections.abc import Mapping
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _kubeconfig, _owner, _x509
 
 
 def this_cluster(variables: Mapping[str, Any]) -> Optional[_owner.Owner]:
     """The cluster of a run. None if a task runs without a topology."""
-    topology = variables.get("cluster_topology") or {}
+    if not (topology := _cluster_topology.find(variables)):
+        return None
     hosts = {name: _ansible.raw_variables(variables["hostvars"], name) for name in _control_hosts(topology)}
     if not hosts:
         return None
@@ -27,7 +30,7 @@ def this_cluster(variables: Mapping[str, Any]) -> Optional[_owner.Owner]:
 
 
 def check_authorities(
-    store: _authority.AuthorityStore, variables: Mapping[str, Any], observed: Mapping[str, Mapping[str, Any]], *, kubeconfig: str = ""
+    store: _authority.AuthorityStore, variables: Mapping[str, Any], observed: Mapping[str, Observation], *, kubeconfig: str = ""
 ) -> list[str]:
     """Fail if the CAs belong to another cluster, unless this one uses them already. Return a warning if both may use them.
 
@@ -46,7 +49,7 @@ def check_authorities(
     own = this_cluster(variables) if former else None
     if former is None or own is None or own.shares_a_machine(former):
         return []
-    if own.is_same(former) or _is_in_use(store, variables["cluster_topology"], observed):
+    if own.is_same(former) or _is_in_use(store, _cluster_topology.of(variables), observed):
         return [
             f"The CAs in {store.directory} were last used by {former}. If that cluster still runs, each of the two accepts the certificates of the "
             "other. Then give this one its own copy of the folder, and run the playbooks rotate_ca and rotate_keys for it."
@@ -81,11 +84,11 @@ def claim_backups(folder: str, variables: Mapping[str, Any], *, apply: bool) -> 
     ]
 
 
-def _control_hosts(topology: Mapping[str, Any]) -> list[str]:
+def _control_hosts(topology: Topology) -> list[str]:
     return list(dict.fromkeys([*(topology.get("masters") or ()), *(topology.get("etcd") or ())]))
 
 
-def _is_in_use(store: _authority.AuthorityStore, topology: Mapping[str, Any], observed: Mapping[str, Mapping[str, Any]]) -> bool:
+def _is_in_use(store: _authority.AuthorityStore, topology: Topology, observed: Mapping[str, Observation]) -> bool:
     """Whether a master or a member has a certificate of these CAs. A worker proves nothing: it may come from the other cluster."""
     entries = [entry for name in _control_hosts(topology) for entry in (observed.get(name, {}).get("certificates") or {}).values()]
     known = [*store.known("kubernetes"), *store.known("etcd")]

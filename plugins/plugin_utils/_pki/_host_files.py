@@ -9,9 +9,10 @@ It repeats a part of the roles on purpose. A rotation checks the hosts against t
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, TypeVar
+from typing import TypeVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 
 Value = TypeVar("Value")
 
@@ -101,7 +102,7 @@ READERS: Mapping[str, Mapping[str, tuple[str, ...]]] = {
 """The bundles and keys among the inputs of each component, by the kind of host. The front-proxy CA is reloaded, so it is no input."""
 
 
-def of_host(table: Mapping[str, Mapping[str, Value]], topology: Mapping[str, Any], host: str) -> dict[str, Value]:
+def of_host(table: Mapping[str, Mapping[str, Value]], topology: Topology, host: str) -> dict[str, Value]:
     """The entries of a table for one host. Its kinds come from the topology, because a compromised host could hide one."""
     kinds = list(topology["hosts"][host]["kinds"])
     if "node" in kinds:

@@ -7,28 +7,26 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Collection, Mapping
-from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 
 MOST_TRIES = 4096
 """Enough for all combinations of 12 files. A compromised host could list thousands."""
 
 
-def is_running(observation: Mapping[str, Any], name: str) -> bool:
+def is_running(observation: Observation, name: str) -> bool:
     """Whether the component has a process."""
     unit = _facts(observation, name).unit
     return unit.running and unit.process
 
 
-def started(observation: Mapping[str, Any], name: str) -> float:
+def started(observation: Observation, name: str) -> float:
     """When its process was started, by the clock of its host."""
     return _facts(observation, name).unit.started
 
 
-def was_started_with(
-    observation: Mapping[str, Any], name: str, paths: Collection[str], *, digests: Mapping[str, str] | None = None
-) -> bool:
+def was_started_with(observation: Observation, name: str, paths: Collection[str], *, digests: Mapping[str, str] | None = None) -> bool:
     """Whether the digest of the inputs in the process of a component covers the observed content of these files.
 
     Args:
@@ -48,12 +46,12 @@ def was_started_with(
     )
 
 
-def has_reloaded(observation: Mapping[str, Any], name: str, path: str) -> bool:
+def has_reloaded(observation: Observation, name: str, path: str) -> bool:
     """Whether a component has read the observed content of the one file that it reloads."""
     facts = _facts(observation, name)
     # Both digests of a component are made in the same way.
     return is_running(observation, name) and facts.reloaded == _model.inputs_digest(_model.Component(name, watch=(path,)), facts.files)
 
 
-def _facts(observation: Mapping[str, Any], name: str) -> _model.Facts:
+def _facts(observation: Observation, name: str) -> _model.Facts:
     return _model.facts_from_observation(_model.Component(name), observation)

@@ -6,14 +6,15 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
 
 PEER_CERTIFICATE = "/etc/etcd/pki/peer.crt"
 
 
-def problem(topology: Mapping[str, Any], observed: Mapping[str, Mapping[str, Any]]) -> str:
+def problem(topology: Topology, observed: Mapping[str, Observation]) -> str:
     """Why certificates must not be renewed for the new addresses in the inventory. Empty if they may.
 
     etcd uses a renewed certificate immediately, but listens on its old address until it is restarted. Until then the other members cannot
@@ -23,7 +24,7 @@ def problem(topology: Mapping[str, Any], observed: Mapping[str, Mapping[str, Any
         topology: the fact C(cluster_topology).
         observed: facts of the hosts, by name.
     """
-    if not any((one.get("etcd") or {}).get("quorum") for one in observed.values()):
+    if not any(etcd.get("quorum") for one in observed.values() if (etcd := one.get("etcd"))):
         return ""  # there is no quorum to lose
     moved = {
         name: former
@@ -39,8 +40,9 @@ def problem(topology: Mapping[str, Any], observed: Mapping[str, Mapping[str, Any
     )
 
 
-def _old_addresses(one: Mapping[str, Any], address: str) -> tuple[str, ...]:
+def _old_addresses(one: Observation, address: str) -> tuple[str, ...]:
     """The addresses in the certificate of an etcd member. Empty if the new address is one of them, or if the host has no data of etcd."""
-    pem = ((one.get("certificates") or {}).get(PEER_CERTIFICATE) or {}).get("pem")
-    content = _x509.read_content(pem, ()) if pem and (one.get("etcd") or {}).get("member") else None
+    certificate, etcd = (one.get("certificates") or {}).get(PEER_CERTIFICATE), one.get("etcd")
+    pem = certificate.get("pem") if certificate else None
+    content = _x509.read_content(pem, ()) if pem and etcd and etcd.get("member") else None
     return content.addresses if content and address not in content.addresses else ()

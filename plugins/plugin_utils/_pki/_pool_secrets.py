@@ -12,8 +12,10 @@ import json
 from collections.abc import Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import is_label
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model import POOLS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Pool
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
 
 RECORD = "/etc/kubernetes/pool-approver/pools.json"
@@ -54,7 +56,7 @@ def token_key(store: _authority.AuthorityStore) -> str:
     return _x509.public_digest(key.public_key()) if key else ""
 
 
-def record(store: _authority.AuthorityStore, pools: Mapping[str, Mapping[str, Any]]) -> str:
+def record(store: _authority.AuthorityStore, pools: Mapping[str, Pool]) -> str:
     """The content of C(RECORD). It has no secrets."""
     content = {
         "token_versions": {name: int(pool["token_version"]) for name, pool in pools.items()},
@@ -64,7 +66,7 @@ def record(store: _authority.AuthorityStore, pools: Mapping[str, Mapping[str, An
     return json.dumps(content, indent=2, sort_keys=True) + "\n"
 
 
-def recorded(observation: Mapping[str, Any]) -> dict[str, Any]:
+def recorded(observation: Observation) -> dict[str, Any]:
     """The record of a master; empty if it has none, or a damaged one."""
     try:
         found = json.loads((observation.get("contents") or {}).get(RECORD) or "")

@@ -10,16 +10,15 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _host_files, _inputs, _pool_secrets, _x509
-
-Observation = Mapping[str, Any]
 
 
 def behind(
     store: _authority.AuthorityStore,
-    topology: Mapping[str, Any],
+    topology: Topology,
     observations: Mapping[str, Observation],
     *,
     names: Collection[str],
@@ -47,7 +46,7 @@ def behind(
 class _Check:
     """Compares hosts with some authorities and keys of the control node."""
 
-    def __init__(self, store: _authority.AuthorityStore, topology: Mapping[str, Any], names: Collection[str]) -> None:
+    def __init__(self, store: _authority.AuthorityStore, topology: Topology, names: Collection[str]) -> None:
         self._store = store
         self._topology = topology
         self._names = names
@@ -59,7 +58,8 @@ class _Check:
                 # Its content also depends on variables. The order of the keys says which one encrypts.
                 current = _named_keys(observation, _host_files.API_SERVER) == [key["name"] for key in self._store.encryption_keys()]
             else:
-                current = ((observation.get("files") or {}).get(path) or {}).get("digest") == self._digest(path, name)
+                file = (observation.get("files") or {}).get(path)
+                current = file is not None and file.get("digest") == self._digest(path, name)
             if not current:
                 yield f"{path} is outdated"
 
@@ -67,9 +67,11 @@ class _Check:
         for path, authority in _host_files.of_host(_host_files.CERTIFICATES, self._topology, host).items():
             if authority not in self._names:
                 continue
-            found, issuer = (observation.get("certificates") or {}).get(path) or {}, self._store.issuer(authority)
-            content = _x509.read_content(found.get("pem") or "", self._store.known(authority))
-            if not (content and issuer and found["key_matches"] and (content.issuer, content.chain) == (issuer.fingerprint, issuer.chain)):
+            found, issuer = (observation.get("certificates") or {}).get(path), self._store.issuer(authority)
+            content = (
+                _x509.read_content(found.get("pem") or "", self._store.known(authority)) if found and found.get("key_matches") else None
+            )
+            if not (content and issuer and (content.issuer, content.chain) == (issuer.fingerprint, issuer.chain)):
                 yield f"{path} is outdated"
 
     def processes(self, host: str, observation: Observation) -> Iterator[str]:
@@ -112,7 +114,8 @@ class _Check:
 
 
 def _named_keys(observation: Observation, component: str) -> Sequence[str]:
-    return list(((observation.get("components") or {}).get(component) or {}).get("named_keys") or ())
+    found = (observation.get("components") or {}).get(component)
+    return list(found.get("named_keys") or ()) if found else []
 
 
 def _digest(content: str) -> str:

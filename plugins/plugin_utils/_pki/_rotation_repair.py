@@ -16,9 +16,11 @@ import dataclasses
 import hashlib
 import itertools
 from collections.abc import Iterable, Mapping
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _host_files, _inputs, _rotation, _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._authority_apply import AuthorityStep
 
@@ -67,7 +69,7 @@ class Repair:
     downtime: str
 
 
-def find(store: _authority.AuthorityStore, topology: Mapping[str, Any], observations: Mapping[str, Mapping[str, Any]]) -> list[CutOff]:
+def find(store: _authority.AuthorityStore, topology: Topology, observations: Mapping[str, Observation]) -> list[CutOff]:
     """The processes that are proven to reject current certificates. A process that only does not answer is not among them."""
     found: dict[tuple[str, x509.Certificate], dict[str, list[str]]] = {}
     for authority, component, bundle in CHECKED:
@@ -110,7 +112,7 @@ def _unlinked(store: _authority.AuthorityStore, authority: str) -> list[x509.Cer
     return [former for former in formers if chain and not any(former == entry or _x509.issued(entry, former) for entry in chain)]
 
 
-def _is_older(observation: Mapping[str, Any], component: str, bundle: str) -> bool:
+def _is_older(observation: Observation, component: str, bundle: str) -> bool:
     """Whether a process is older than its bundle. After a reboot it has the digest of the last run, but has read the bundle that is there now."""
     file = (observation.get("files") or {}).get(bundle)
     return bool(file and _inputs.started(observation, component) <= file["changed"])

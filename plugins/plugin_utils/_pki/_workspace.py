@@ -10,11 +10,13 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
 
 def refuse(directory: str, variables: Mapping[str, Any], *, allowed: bool) -> None:
-    if allowed or variables.get("ansible_check_mode") or (variables.get("cluster_topology") or {}).get("remote"):
+    topology = _cluster_topology.find(variables)
+    if allowed or variables.get("ansible_check_mode") or (topology and topology.get("remote")):
         return
     workspaces = {
         "AWX": "awx_job_id" in variables and "/runner",

@@ -10,6 +10,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _node_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _approval_plan, _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Pool
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
 
 Summary = Mapping[str, Any]
@@ -19,7 +20,7 @@ def pool_of(node: Summary) -> str:
     return str(node["labels"].get(_model.POOL, ""))
 
 
-def plan(nodes: Iterable[Summary], *, pools: Mapping[str, Mapping[str, Any]], revisions: Mapping[str, str], batch: str) -> dict[str, Any]:
+def plan(nodes: Iterable[Summary], *, pools: Mapping[str, Pool], revisions: Mapping[str, str], batch: str) -> dict[str, Any]:
     """The return value of the filter pool_plan. C(nodes) are those of the module nodes_info."""
     of_pools = [node for node in nodes if pool_of(node)]
     known = [node for node in of_pools if pool_of(node) in pools]

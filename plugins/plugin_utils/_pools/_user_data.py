@@ -12,6 +12,8 @@ from typing import Any
 
 import yaml
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
+
 LARGEST = 16000
 """Bytes. AWS takes 16 KB, and other clouds more."""
 
@@ -19,7 +21,7 @@ UNIT = "/etc/systemd/system/pool-agent.service"
 START = (["systemctl", "daemon-reload"], ["systemctl", "enable", "--now", "--no-block", "pool-agent.service"])
 
 
-def servers(topology: Mapping[str, Any]) -> list[str]:
+def servers(topology: Topology) -> list[str]:
     """Where a new machine finds the API. The masters are in it only if there is no name that outlives them."""
     api = topology["api"]
     return [api["endpoint"]] if api["has_own_endpoint"] else list(api["servers"].values())

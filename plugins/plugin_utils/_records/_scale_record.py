@@ -7,12 +7,13 @@ from __future__ import annotations
 
 import dataclasses
 import os
-from collections.abc import Collection, Mapping
+from collections.abc import Collection
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks, _record, _scale, _topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
@@ -46,7 +47,7 @@ def with_scale(
     return min(_with_network(inventory, _scale.WIDE_POD_NETWORK), inventory, key=_count_problems), []
 
 
-def record(store: _authority.AuthorityStore, topology: Mapping[str, Any], *, apply: bool) -> list[str]:
+def record(store: _authority.AuthorityStore, topology: Topology, *, apply: bool) -> list[str]:
     """Write the scale of a topology. Return the changes."""
     former = _read(store)
     now = _scale.Scale(**topology["scale"]) if "scale" in topology else former

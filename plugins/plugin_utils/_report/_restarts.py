@@ -7,7 +7,8 @@ from __future__ import annotations
 
 import dataclasses
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 
 
 @dataclasses.dataclass(frozen=True)
@@ -27,7 +28,7 @@ class Restart:
     seconds: float
 
 
-def restarts(observations: Mapping[str, Mapping[str, Any]]) -> list[Restart]:
+def restarts(observations: Mapping[str, Observation]) -> list[Restart]:
     """Restarts of this run in chronological order, as the module components reported them."""
     found = [
         # Hosts report the time of their own clock. Without the correction, restarts on two hosts could seem to overlap.

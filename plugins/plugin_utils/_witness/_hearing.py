@@ -7,9 +7,10 @@ from __future__ import annotations
 
 import dataclasses
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from typing import Any
+from typing import Literal
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _host_findings, _key_findings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._checkout import Keys
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Finding, Kind
@@ -66,7 +67,7 @@ class Hearing:
         is_slice: whether the run looks like a slice of an AWX job.
     """
 
-    topology: Mapping[str, Any]
+    topology: Topology
     keys: Keys
     heard: Sequence[Testimony] = ()
     stages: Mapping[str, Mapping[str, str]] = dataclasses.field(default_factory=dict)
@@ -126,7 +127,7 @@ class Hearing:
             *(one for one in self.heard if one.host in self.topology["etcd"] and one not in witnesses),
         ]
 
-    def _unconfirmed(self, kind: str = "masters") -> list[Testimony]:
+    def _unconfirmed(self, kind: Literal["masters", "etcd"] = "masters") -> list[Testimony]:
         return [one for one in self.heard if one.silence and one.host in self.topology[kind] and one.host not in self.lost]
 
     def _is_new(self) -> bool:

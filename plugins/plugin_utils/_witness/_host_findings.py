@@ -8,16 +8,14 @@ A run with it would restart masters and members without asking the others, and w
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from typing import Any
+from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _replacement
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Finding, Kind
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._testimony import Peer, Peers, Testimony
-
-Topology = Mapping[str, Any]
 
 UPDATE = "Update the inventory. To work on some hosts only, use --limit: a slice of an AWX job is a smaller inventory"
 
@@ -67,7 +65,7 @@ def of_addresses(topology: Topology, witnesses: Sequence[Testimony], *, silent: 
     peers = [*_members(topology, witnesses), *_masters(topology, witnesses)]
     running = {node_name(peer.name): peer.address for peer in peers if peer.runs}
     for name in silent:
-        address = topology["hosts"].get(name, {}).get("address")
+        address = topology["hosts"][name].get("address") if name in topology["hosts"] else ""
         if address and running.get(node_name(name), address) != address:
             what = f"{name} cannot be reached, and has the address {address} in the inventory, but it runs at {one_line(running[node_name(name)])}"
             yield Finding(Kind.RUNNING_HOST, what, "Update the inventory")

@@ -9,10 +9,10 @@ A run with it would bring back CAs, keys and tokens that were dropped, and could
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model import POOLS
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Pool
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _tokens
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets, _rotation, _x509
@@ -105,7 +105,7 @@ def of_remote(keys: Keys, remote: str) -> Finding:
     )
 
 
-def of_tokens(pools: Mapping[str, Mapping[str, Any]], masters: Sequence[Testimony], *, recorded: Mapping[str, int]) -> Iterator[Finding]:
+def of_tokens(pools: Mapping[str, Pool], masters: Sequence[Testimony], *, recorded: Mapping[str, int]) -> Iterator[Finding]:
     """Pools whose replaced or deleted token the inventory would make valid again."""
     for name, pool in pools.items():
         known = [(one.pools.get("token_versions", {}).get(name, 0), f"on {one.host}") for one in masters]

@@ -16,6 +16,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model import POOLS
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_shape import (
     BOOLEAN,
@@ -111,7 +112,7 @@ class Testimony:
         return _host_files.API_SERVER in self.components
 
 
-def question(topology: Mapping[str, Any], *, all_nodes: bool = False) -> dict[str, Any]:
+def question(topology: Topology, *, all_nodes: bool = False) -> dict[str, Any]:
     """The option of the module witness."""
     hosts = topology["hosts"]
     return {
