@@ -49,7 +49,11 @@ def fetch(read: _reader.Read, *, folder: str) -> tuple[Remote, list[str], list[P
         return {}, [], []
     passphrase = inventory.of(masters[0], "pki_archive_passphrase", inventory.of(masters[0], "pki_passphrase", ""))
     remote = _client.Remote(path, inventory.setting("cluster_remote_settings"))
-    owner = {"name": inventory.setting("cluster_name"), "masters": [inventory.connections.get(name) or name for name in masters]}
+    # A master that leaves still shows whose remote this is. What the run sends names only those that stay.
+    owner, next_owner = (
+        {"name": inventory.setting("cluster_name"), "masters": [inventory.connection(name) for name in names]}
+        for names in (masters, inventory.masters or masters)
+    )
     state = _state.State(
         Path(folder),
         Path(store.directory),
@@ -60,7 +64,7 @@ def fetch(read: _reader.Read, *, folder: str) -> tuple[Remote, list[str], list[P
         pki_passphrase=inventory.of(masters[0], "pki_passphrase", ""),
         older_keys=inventory.of(masters[0], "restore_older_keys", default=False),
     )
-    found: Remote = {"path": path, "owner": owner, "snapshot": "", "problem": "", "has_newer_keys": False}
+    found: Remote = {"path": path, "owner": next_owner, "snapshot": "", "problem": "", "has_newer_keys": False}
     try:
         if not passphrase:
             raise _client.RemoteError(_state.NO_PASSPHRASE)

@@ -11,10 +11,12 @@ import subprocess
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import LEAVING, Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _revision
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state, _state
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import RemoteError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _reader, _value_checks
 from tests.bench.played.cluster import ROOT, Cluster
 
 PASSPHRASE = "only a test of passphrases"
@@ -121,6 +123,22 @@ def test_other_masters_can_take_over(store, anna):
     bert.send()
     with pytest.raises(RemoteError, match="belongs to the cluster"):
         fetch(anna)
+
+
+def test_master_that_leaves_opens_the_remote_for_the_last_time(store, anna):
+    old, new = OWNER["masters"][0], "192.0.2.9"
+    values = {name: {"pki_archive_passphrase": PASSPHRASE} for name in (old, new)}
+    defaults = {name: _expressions.known().default(name) for name in _expressions.known().specs} | {"cluster_remote": str(store)}
+
+    def run_with(**groups):
+        settings = _value_checks.Settings(values, values, _expressions.known())
+        read = _reader.Read(Inventory(groups, values, {}, defaults), settings, {}, {}, [], [])
+        remote, _warnings, problems = _remote_state.fetch(read, folder=str(anna.folder))
+        assert not problems
+        return dataclasses.replace(anna, owner=remote["owner"])
+
+    run_with(masters=[old, new], **{LEAVING: [old]}).send()
+    assert run_with(masters=[new]).changed() == []
 
 
 def test_archive_without_the_passphrase_is_refused(store, anna):
