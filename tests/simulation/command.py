@@ -6,12 +6,16 @@ import argparse
 import itertools
 import secrets
 import time
+import traceback
 from collections.abc import Iterator
 
 from tests.simulation import cases, search, sequences, steps
 from tests.simulation.steps import Sequence, Step
 from tests.simulation.view import Outcome
 from tests.simulation.world import World
+
+MOST_CRASHES = 5
+"""So many crashes in a row end the search, because they do not depend on the sequence."""
 
 
 def parser(command: str, description: str | None) -> argparse.ArgumentParser:
@@ -37,7 +41,7 @@ def _given(text: str) -> Sequence:
 
 def _chosen(options: argparse.Namespace, *, real: bool) -> Iterator[tuple[str, Sequence]]:
     if options.replay:
-        yield from (("Replay", one) for one in options.replay)
+        yield from ((f"Replay {number}", one) for number, one in enumerate(options.replay, start=1))
         return
     end = time.monotonic() + 60 * options.minutes
     for seed in itertools.count(options.seed):
@@ -46,27 +50,55 @@ def _chosen(options: argparse.Namespace, *, real: bool) -> Iterator[tuple[str, S
             return
 
 
-def explore(world: World, options: argparse.Namespace, *, command: str, real: bool = False, shorten_minutes: float = 0) -> int:
-    """Run the sequences that the options ask for, and report each failure. Returns the exit code."""
+class _Search:
+    """Runs sequences and prints their steps. C(steps) counts them."""
 
-    def report(step: Step, outcome: Outcome) -> None:
-        print(f"{outcome.output if options.verbose else ''}  {time.strftime('%H:%M:%S')} {step}{search.ending(step, outcome)}", flush=True)
+    def __init__(self, world: World, *, command: str, verbose: bool, shorten_minutes: float) -> None:
+        self._world, self._command, self._verbose, self._seconds = world, command, verbose, 60 * shorten_minutes
+        self._first_with: dict[tuple[str, ...], str] = {}
+        self.steps = 0
 
-    def attempt(shorter: Sequence) -> search.Result:
+    def failure_of(self, name: str, sequence: Sequence) -> str:
+        """The report of its failure; empty if it keeps the invariants."""
+        result = search.run(self._world, sequence, self._report)
+        self.steps += len(result.sequence.steps)
+        if not result.violations:
+            return ""
+        print(*(f"  It breaks {one}" for one in result.violations), sep="\n", flush=True)
+        if (first := self._first_with.setdefault(result.symptom, name)) != name:
+            return f"{name} has FAILED like {first}, so it was not shortened:\n{result.describe(self._command)}"
+        shortest = search.shorten(result, self._attempt, seconds=self._seconds)
+        return f"{name} has FAILED. The shortest sequence that was found:\n{shortest.describe(self._command)}"
+
+    def _report(self, step: Step, outcome: Outcome) -> None:
+        print(f"{outcome.output if self._verbose else ''}  {time.strftime('%H:%M:%S')} {step}{search.ending(step, outcome)}", flush=True)
+
+    def _attempt(self, shorter: Sequence) -> search.Result:
         print(f"  Trying: {shorter}", flush=True)
-        return search.run(world, shorter)
+        try:
+            return search.run(self._world, shorter)
+        except Exception:
+            traceback.print_exc()
+            return search.Result(shorter, (), ())
 
-    lengths, failures = [], []
-    for name, sequence in _chosen(options, real=real):
+
+def explore(world: World, options: argparse.Namespace, *, command: str, real: bool = False, shorten_minutes: float = 0) -> int:
+    """Run the sequences that the options ask for, and report each failure and crash. Returns the exit code."""
+    running = _Search(world, command=command, verbose=options.verbose, shorten_minutes=shorten_minutes)
+    failures, number, crashes = [], 0, 0
+    for number, (name, sequence) in enumerate(_chosen(options, real=real), start=1):
         print(f"{name}: {sequence}", flush=True)
-        result = search.run(world, sequence, report)
-        lengths.append(len(result.sequence.steps))
-        if result.violations:
-            print(*(f"  It breaks {one}" for one in result.violations), sep="\n", flush=True)
-            shortest = search.shorten(result, attempt, seconds=60 * shorten_minutes)
-            failures.append(f"{name} has FAILED. The shortest sequence that was found:\n{shortest.describe(command)}")
-            print(failures[-1], flush=True)
-        print(f"Sequences: {len(lengths)}, steps: {sum(lengths)}, failures: {len(failures)}\n", flush=True)
-    if len(lengths) > 1:
+        try:
+            failure, crashes = running.failure_of(name, sequence), 0
+        except Exception:
+            failure, crashes = f"{name} has CRASHED: {sequence}\n{traceback.format_exc()}", crashes + 1
+        if failure:
+            failures.append(failure)
+            print(failure, flush=True)
+        print(f"Sequences: {number}, steps: {running.steps}, failures: {len(failures)}\n", flush=True)
+        if crashes == MOST_CRASHES:
+            print(f"The search ends, because {crashes} sequences in a row have crashed.")
+            break
+    if number > 1:
         print(*failures, sep="\n\n")
     return 1 if failures else 0

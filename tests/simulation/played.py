@@ -10,6 +10,7 @@ import tarfile
 from pathlib import Path
 
 from tests.bench.played.cluster import ROOT, Cluster
+from tests.bench.played.etcd import EVENTS, INSTANCES, Instance
 from tests.bench.played.host import Host
 from tests.simulation import view
 from tests.simulation.steps import Setup, Step
@@ -18,6 +19,7 @@ from tests.simulation.world import World
 
 NEEDS_SPACE = ["artifacts", "certificates", "components", "copy", "etcd_drill", "etcd_snapshot"]
 FAULTS = {"stop": {"dead": True}, "start": {"dead": False}, "fill_disk": {"fails": NEEDS_SPACE}, "free_disk": {"fails": []}}
+INTERRUPTING = ("components", "etcd_member", "host_reset", "shutdown")
 NO_ANSWER = "The played host cannot answer"
 
 
@@ -80,7 +82,7 @@ class PlayedWorld(World):
 
     def _create(self, name: str) -> dict:
         cluster = self._cluster()
-        cluster.add("workers", name, f"198.18.{1 if name.startswith('m') else 2}.{int(name[1:])}")
+        cluster.add("workers", name, f"198.18.{'mws'.index(name[0]) + 1}.{int(name[1:])}")
         return cluster.groups["workers"][name]
 
     def _change_host(self, name: str, verb: str) -> None:
@@ -118,29 +120,46 @@ def _seen(host: Host) -> view.Host:
 
 
 class _Outages:
-    """Notes what is down after each change. A played restart takes no time, so it lasts until the run asks anybody about anything."""
+    """Notes what is down after each change.
+
+    A played restart takes no time, so it lasts until the run asks anybody about anything. A reboot lasts until the run waits for the components.
+    """
 
     def __init__(self, world: PlayedWorld) -> None:
         self._world = world
         self._down = self._look()
         self._restarting: dict[str, set[str]] = {kind: set() for kind in self._down}
+        self._rebooting: set[str] = set()
         self.found: list[Outage] = []
 
     def _look(self) -> dict[str, set[str]]:
-        masters = [host for host in self._world._all() if host.name.startswith("m")]
-        stores = [store for host in masters if (store := host.store()) and store.ready()]
-        voters = {one["name"] for store in stores for one in store.members if not one["learner"] and one["id"] not in store.live()}
-        lost = set() if stores else {host.name for host in masters if host.store()}
-        return {"etcd": voters | lost, "kube-apiserver": {host.name for host in masters if host.api_problem()}}
+        hosts = [host for host in self._world._all() if not host.name.startswith("w")]
+        voters = {unit: _voters_down(hosts, instance) for unit, instance in INSTANCES.items()}
+        if not any(host.events_servers() for host in hosts):
+            # It is bootstrapped or given up, and nothing depends on it.
+            voters[EVENTS.unit] = set()
+        return {**voters, "kube-apiserver": {host.name for host in hosts if host.api_problem()}}
 
     def watch(self, name: str, module: str, arguments: dict, answer: dict) -> None:
         if module != "components":
             self._restarting = {kind: set() for kind in self._down}
-        if not answer.get("changed") or arguments.get("_ansible_check_mode") or module not in ("components", "etcd_member", "host_reset"):
+        if module == "components_info":
+            self._rebooting.discard(name)
+        if not answer.get("changed") or arguments.get("_ansible_check_mode") or module not in INTERRUPTING:
             return
+        if module == "shutdown":
+            self._rebooting.add(name)
         former, self._down = self._down, self._look()
         for kind, down in self._down.items():
             if answer.get("actions", {}).get(kind) == "restart" and name not in former[kind]:
                 self._restarting[kind].add(name)
-            if taken := self._restarting[kind] | (down - former[kind]):
+            rebooting = {one for one in self._rebooting - down if self._world._host(one).runs(kind)}
+            if taken := self._restarting[kind] | rebooting | (down - former[kind]):
                 self.found.append(Outage(kind, frozenset(down | taken), frozenset(taken)))
+
+
+def _voters_down(hosts: list[Host], instance: Instance) -> set[str]:
+    """Without a quorum, all that have data."""
+    if not (stores := [store for host in hosts if (store := host.store(instance)) and store.ready()]):
+        return {host.name for host in hosts if host.store(instance)}
+    return {one["name"] for store in stores for one in store.members if not one["learner"] and one["id"] not in store.live()}

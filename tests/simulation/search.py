@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 import shlex
 import time
 from collections.abc import Callable, Iterator
@@ -27,6 +28,12 @@ class Result:
     @property
     def invariants(self) -> set[int]:
         return {one.invariant for one in self.violations}
+
+    @property
+    def symptom(self) -> tuple[str, ...]:
+        """The same for failures that differ only in their hosts, keys and checkouts, and in the way there."""
+        last = (BUILD, *self.sequence.steps)[-1]
+        return (last.verb, *sorted({re.sub(r"'.*?'|\w*\d\w*(, )?", "", one.text) + str(one.invariant) for one in self.violations}))
 
     def describe(self, command: str) -> str:
         steps = [f"  {step}{ending(step, outcome)}" for step, outcome in zip(self.sequence.steps, self.outcomes)]

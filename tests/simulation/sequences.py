@@ -18,12 +18,10 @@ from tests.simulation.steps import Sequence, Setup
 PLAYED = (
     Setup(1, remote=True, pool=True),
     Setup(1),
-    Setup(3, remote=True, pool=True),
-    Setup(1),
-    Setup(1, remote=True, pool=True),
+    Setup(3, remote=True, pool=True, events=True),
     Setup(3),
 )
-REAL = (Setup(3, remote=True, pool=True), Setup(3))
+REAL = (Setup(3, remote=True, pool=True, events=True), Setup(3))
 PASTS = (
     "",
     "anna: rotate_keys",
@@ -55,8 +53,10 @@ class _Writer:
         self._say("anna: backup; bert: copy anna")
         self._say(self._one(*PASTS, *[NEW_TOKEN] * self.setup.pool))
         episodes = (self.run, self.edit, self.interrupt, self.lose_host, self.restore, self.damage, self.grow, self.shrink, self.interrupt)
-        for _episode in range(self._one(2, 3)):
-            self._one(*episodes)()
+        # The hosts of the lab have the binaries of one version, and the probe knows neither reboots nor spares.
+        played = () if real else (self.upgrade, self.reboot, self.heal)
+        for _episode in range(self._one(3, 4)):
+            self._one(*episodes, self.reset, *played)()
 
     def _one(self, *choices):
         return self._draw(strategies.sampled_from(choices))
@@ -74,13 +74,15 @@ class _Writer:
 
     def _command(self) -> str:
         site = f"site{self._limit()}"
-        reading = ("status", "site --check", "drill")
+        reading = ("status", "site --check", "drill", self._one("history", "maintain_etcd", "kubeconfig", "monitoring", "user_data"))
         rotating = ("rotate_keys", "rotate_ca rotate_only=etcd rotate_until=add", "rotate_ca rotate_only=kubernetes")
         return self._one(
             site, "backup", site, f"renew_certificates pki_renew=all{self._limit()}", self._one(*reading), self._one(*rotating)
         )
 
     def _setting(self) -> str:
+        if self._one(False, False, False, True):
+            return f"events={'shared' if self.setup.events else 'separate'}"
         return f"{self._one('api_flag', 'etcd_flag', 'kubelet_flag', *['token_version'] * self.setup.pool)}={self._one(2, 3)}"
 
     def _restore(self) -> str:
@@ -93,6 +95,11 @@ class _Writer:
             return who
         self._say(f"carl: {verb} {who}")
         return "carl"
+
+    def _maybe_killed(self, who: str, command: str, host: str) -> None:
+        if self._one(True, False):
+            self._say(f"{who}: {command} killed={host}:{self._one(1, 2, 3, 4)}")
+        self._say(f"{who}: {command}")
 
     def run(self) -> None:
         self._say(f"{self._who()}: {self._command()}")
@@ -115,6 +122,31 @@ class _Writer:
             self.run()
         self._say(f"{self._successor(who)}: {command}")
 
+    def upgrade(self) -> None:
+        self._say("anna: set minor=1.37")
+        self._maybe_killed("anna", f"upgrade{self._one('', '', ' --limit=masters')}", self._one(*self._masters))
+        self.run()
+
+    def reboot(self) -> None:
+        who, host = self._who(), self._one(*self._masters, "w1")
+        if self._one(True, False):
+            self._maybe_killed(who, "reboot reboot_all=true", host)
+        else:
+            self._say(f"{host}: stop; {who}: reboot reboot_all=true{self._limit()}; {host}: start")
+
+    def heal(self) -> None:
+        if len(self._masters) < 3:
+            self.grow()
+            return
+        who, host = self._one("anna", self._who()), self._one(*self._masters)
+        self._say(f"{who}: add s1; {host}: stop")
+        self._maybe_killed(who, "heal", "s1")
+        self._say(f"{host}: start; {self._who()}: site")
+
+    def reset(self) -> None:
+        who, host = self._who(), self._one(*reversed(self._masters), "w1")
+        self._say(f"{who}: reset --limit={host}; {self._who()}: site{self._one(f' --limit={host}', '')}")
+
     def lose_host(self) -> None:
         host, who = self._one(*reversed(self._masters), "w1"), self._who()
         if self._one(True, False):
@@ -134,6 +166,12 @@ class _Writer:
         self._say(f"carl: {self._one('backup', self._command(), self._restore())}; anna: {self._one('site --check', 'backup', 'status')}")
 
     def grow(self) -> None:
+        if self._masters == ["m1"] and self._one(True, False):
+            self._masters = ["m1", "m2", "m3"]
+            self._say("anna: add m2; anna: add m3; anna: add_member m2,m3")
+            self._maybe_killed("anna", "site", self._one("m2", "m3"))
+            self.run()
+            return
         who, host = self._who(), self._one(f"m{len(self._masters) + 1}", "w3")
         self._masters = self._masters + [host] * host.startswith("m")
         self._say(f"{who}: add {host}; {who}: site{self._one(f' --limit={host}', '')}")
@@ -145,7 +183,8 @@ class _Writer:
         elif self._one(True, False):
             self._say(f"carl: copy {self._one('anna', 'bert')}; carl: drop {others}; carl: {self._command()}")
         else:
-            self._say(f"anna: remove remove_hosts={others} remove_force=true")
+            self._maybe_killed("anna", f"remove remove_hosts={others} remove_force=true", self._one(*self._masters))
+            self._masters = self._masters[:1]
             self.run()
 
 

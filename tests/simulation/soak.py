@@ -42,7 +42,7 @@ RETRY_SECONDS = 5
 
 def address_of(name: str) -> str:
     """As in inventories/lab."""
-    return f"192.168.77.{(10 if name.startswith('m') else 20) + int(name[1:])}"
+    return f"192.168.77.{10 * ('mws'.index(name[0]) + 1) + int(name[1:])}"
 
 
 class LabWorld(World):

@@ -1,19 +1,21 @@
 """Sequences of steps, and their text. A sequence is a cluster and its steps, separated by semicolons:
 
-    masters=3 remote pool; bert: copy anna; anna: rotate_keys killed=m2:3; m3: empty; bert: site --limit=m3
+    masters=3 remote pool events; bert: copy anna; anna: rotate_keys killed=m2:3; m3: empty; bert: site --limit=m3
 
-The cluster has the worker w1, and anna has built it. The subject of a step is a checkout, or hosts:
+The cluster has the worker w1, and anna has built it. With events it has an etcd for Events. The subject of a step is a checkout, or hosts:
 
     NAME: PLAYBOOK [--OPTION] [VARIABLE=VALUE] [killed=HOST:N]   the run is killed after its N-th change of this host
     NAME: copy OTHER                 the whole folder of another checkout, as it is now
     NAME: copy_pki OTHER             only its pki
     NAME: clone OTHER                only its inventory, as on a new control node
-    NAME: add HOST, drop HOST,HOST   edit the inventory. A master that is added is no member of etcd
-    NAME: set SETTING=VALUE          api_flag, etcd_flag, kubelet_flag or token_version to a number, or minor to a minor version
+    NAME: add HOST, drop HOST,HOST   edit the inventory. A master that is added is no member of etcd, and s1 is a spare
+    NAME: add_member HOST,HOST       make masters members of etcd in the inventory
+    NAME: set SETTING=VALUE          api_flag, etcd_flag, kubelet_flag or token_version to a number, minor to a minor version,
+                                     or events to separate or shared
     NAME: delete PATH                a file of pki
     HOST,HOST: stop, start, empty, fill_disk, free_disk
 
-restore needs no confirmation here, and restore_snapshot may also be first or last: of the snapshots in the checkout.
+restore and reset need no confirmation here, and restore_snapshot may also be first or last: of the snapshots in the checkout.
 """
 
 from __future__ import annotations
@@ -22,7 +24,7 @@ import dataclasses
 import re
 
 FIRST = "anna"
-CHECKOUT_VERBS = ("copy", "copy_pki", "clone", "add", "drop", "set", "delete")
+CHECKOUT_VERBS = ("copy", "copy_pki", "clone", "add", "add_member", "drop", "set", "delete")
 HOST_VERBS = ("stop", "start", "empty", "fill_disk", "free_disk")
 KILLED = "killed="
 
@@ -32,9 +34,10 @@ class Setup:
     masters: int = 1
     remote: bool = False
     pool: bool = False
+    events: bool = False
 
     def __str__(self) -> str:
-        return f"masters={self.masters}" + " remote" * self.remote + " pool" * self.pool
+        return f"masters={self.masters}" + " remote" * self.remote + " pool" * self.pool + " events" * self.events
 
     @property
     def members(self) -> list[str]:
@@ -89,8 +92,8 @@ def step(text: str) -> Step:
 
 def sequence(text: str) -> Sequence:
     head, *rest = text.strip().rstrip(";").split(";")
-    if not (found := re.fullmatch(r"masters=([135])( remote)?( pool)?", " ".join(head.split()))):
+    if not (found := re.fullmatch(r"masters=([135])( remote)?( pool)?( events)?", " ".join(head.split()))):
         raise ValueError(
-            f"'{head.strip()}' is no cluster. Begin with 'masters=1', 'masters=3' or 'masters=5', then 'remote' and 'pool' if wanted."
+            f"'{head.strip()}' is no cluster. Begin with 'masters=1', 'masters=3' or 'masters=5', then 'remote', 'pool' and 'events' if wanted."
         )
-    return Sequence(Setup(int(found[1]), remote=bool(found[2]), pool=bool(found[3])), tuple(map(step, rest)))
+    return Sequence(Setup(int(found[1]), *map(bool, found.groups()[1:])), tuple(map(step, rest)))

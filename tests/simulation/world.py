@@ -17,11 +17,16 @@ POOL = {"network": "10.0.1.0/24", "maximum": 5}
 SETTINGS: dict[str, Callable[[str], dict]] = {
     "api_flag": lambda number: {"masters_api_server_flags": {"event-ttl": f"{number}h"}},
     "etcd_flag": lambda number: {"etcd_flags": {"snapshot-count": 10000 + int(number)}},
+    "events": lambda store: {"cluster_events_store": store},
     "kubelet_flag": lambda number: {"workers_kubelet_flags": {"v": int(number)}},
     "minor": lambda minor: {"cluster_version": _component_table.versions(minor)["kubernetes"]},
     "token_version": lambda number: {"cluster_pools": {"web": {**POOL, "token_version": int(number)}}},
 }
+GROUPS = {"m": "masters", "w": "workers", "s": "etcd_spares"}
+"""By the first letter of a host."""
 GIVEN = {
+    "kubeconfig": ["pki_user=alice"],
+    "reset": ["reset_confirmed=true"],
     "restore": ["restore_confirmed=kubernetes"],
     # No workloads are restarted, and no user data goes to a cloud.
     "rotate_ca": ["rotate_ignore_outdated_clients=true"],
@@ -64,6 +69,8 @@ class World(abc.ABC):
             variables["cluster_remote"] = str(self.remote)
         if setup.pool:
             variables.update(SETTINGS["token_version"]("1"), artifacts_mirror="http://mirror.invalid")
+        if setup.events:
+            variables.update(SETTINGS["events"]("separate"))
         groups = {"masters": {name: self._create(name) for name in setup.members}, "workers": {"w1": self._create("w1")}}
         groups["etcd"] = {name: {} for name in setup.members}
         inventory = {"all": {"vars": variables}, **{group: {"hosts": hosts} for group, hosts in groups.items()}}
@@ -109,9 +116,11 @@ class World(abc.ABC):
             name, _equals, value = argument.partition("=")
             inventory["all"]["vars"].update(SETTINGS[name](value))
         elif step.verb == "add":
-            inventory["masters" if argument.startswith("m") else "workers"]["hosts"][argument] = self._create(argument)
+            inventory.setdefault(GROUPS[argument[0]], {"hosts": {}})["hosts"][argument] = self._create(argument)
+        elif step.verb == "add_member":
+            inventory["etcd"]["hosts"].update({name: {} for name in argument.split(",") if name in inventory["masters"]["hosts"]})
         else:
-            for group in ("etcd", "masters", "workers"):
+            for group in inventory.keys() - {"all"}:
                 inventory[group]["hosts"] = {
                     name: one for name, one in inventory[group]["hosts"].items() if name not in argument.split(",")
                 }

@@ -1,4 +1,4 @@
-"""The API on played hosts. An API server is ready if it has an etcd with quorum, and the keys of the stored Secrets."""
+"""The API on played hosts. An API server is ready if each etcd that it uses has a quorum, and it has the keys of the stored Secrets."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _m
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _api_servers, _node_plan, _object_record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _objects
 from tests import snapshots
-from tests.bench.played.etcd import EVENTS, Member, Store
+from tests.bench.played.etcd import EVENTS, OBJECTS, Member, Store
 from tests.bench.played.machine import CHECK, Failure
 
 API_SERVER = "kube-apiserver"
@@ -68,10 +68,17 @@ class Server(Member):
             return "connection refused"
         try:
             stored = self._storage().values
+            if listed := self.events_servers():
+                self._reach_through(listed, port=EVENTS.port)
         except _etcd_model.EtcdError:
             return "it answers 500: [-]etcd failed"
         unreadable = [path for path, content in stored.items() if _plain(content, self._keys()) is None]
         return f"it answers 500: [-]informer-sync failed: it cannot decrypt {unreadable[0]}" if unreadable else ""
+
+    def events_servers(self) -> list[str]:
+        """Where its API server stores Events, if not with the other objects."""
+        found = re.search(r"--etcd-servers-overrides=/events#([^\s\"]+)", self._unit()) if self.runs(API_SERVER) else None
+        return found[1].split(";") if found else []
 
     def tokens(self) -> list[str]:
         """The tokens of pools that its API server accepts."""
@@ -93,10 +100,15 @@ class Server(Member):
     def _keys(self) -> Keys:
         return _keys(self.state["contents"].get(ENCRYPTION, ""))
 
+    def _unit(self) -> str:
+        return self.state["contents"][f"/etc/systemd/system/{API_SERVER}.service"]
+
     def _storage(self) -> Store:
-        listed = re.search(r"--etcd-servers=([^\s\"]+)", self.state["contents"][f"/etc/systemd/system/{API_SERVER}.service"])[1].split(",")
-        servers = self.balanced(ETCD_BALANCER) if listed == ["https://127.0.0.1:7379"] else listed
-        return self.reach([one for one in servers if not one.endswith(f":{EVENTS.port}")])
+        return self._reach_through(re.search(r"--etcd-servers=([^\s\"]+)", self._unit())[1].split(","), port=OBJECTS.port)
+
+    def _reach_through(self, listed: list[str], *, port: int) -> Store:
+        servers = self.balanced(ETCD_BALANCER) if listed[0].startswith("https://127.0.0.1:7") else listed
+        return self.reach([one for one in servers if one.endswith(f":{port}")])
 
     def _ready_server(self, url: str = "") -> Server | None:
         """The API server that answers at a URL. Without one, or at the port of the load balancer, any that this host knows."""

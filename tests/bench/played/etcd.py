@@ -11,11 +11,12 @@ import shutil
 from collections import Counter
 from collections.abc import Sequence
 from pathlib import Path
+from unittest import mock
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _member_plan, _model, _snapshot_plan
-from ansible_collections.quorate.kubernetes.plugins.modules import etcd_member, etcd_quorum
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _access_plan, _client, _member_plan, _model, _snapshot_plan
+from ansible_collections.quorate.kubernetes.plugins.modules import etcd_access, etcd_member, etcd_quorum, etcd_version
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _snapshot
 from tests import snapshots
 from tests.bench.played.machine import CHECK, Failure, Machine
@@ -58,11 +59,14 @@ class Store:
         self.members: list[dict] = found.get("members", [])
         self.values = {path: bytes.fromhex(content) for path, content in found.get("values", {}).items()}
         self.leader: int = found.get("leader", 0)
+        self.users: dict[str, list[str]] = found.get("users", {})
+        self.requires_user: bool = found.get("requires_user", False)
 
     def save(self) -> None:
         self._path.parent.mkdir(exist_ok=True)
         values = {path: content.hex() for path, content in self.values.items()}
-        self._path.write_text(json.dumps({"members": self.members, "values": values, "leader": self.leader}))
+        access = {"users": self.users, "requires_user": self.requires_user}
+        self._path.write_text(json.dumps({"members": self.members, "values": values, "leader": self.leader, **access}))
 
     def bootstrap(self, initial_cluster: str, token: str) -> None:
         pairs = [one.split("=") for one in initial_cluster.split(",")]
@@ -175,6 +179,30 @@ class Member(Machine):
         plan = [str(step) for step in steps] if given.get(CHECK) else member.apply_all()
         cluster = _client.describe(member.cluster) if member.cluster else {}
         return {"changed": bool(plan), "plan": plan, "initial_cluster": member.initial_cluster(steps), "cluster": cluster}
+
+    def etcd_access(self, given):
+        """Users with the roles that etcd has by itself. Only flannel_store: etcd needs others."""
+        wanted = _access_plan.parse(_parameters(etcd_access, given))
+        if wanted.roles:
+            raise NotImplementedError("Played members have no roles.")
+        if given.get(CHECK) and not _Client(self, given).reachable():
+            return {"changed": True, "plan": []}
+        store = self._reach(given)
+        current = _access_plan.Access({}, {name: frozenset(roles) for name, roles in store.users.items()}, store.requires_user)
+        plan = [str(step) for step in _access_plan.plan(wanted, current, own_user="root")]
+        if not given.get(CHECK):
+            store.users = {name: sorted(roles) for name, roles in {**current.users, **wanted.users}.items() if name not in wanted.absent}
+            store.requires_user = current.enabled if wanted.enabled is None else wanted.enabled
+            store.save()
+        return {"changed": bool(plan), "plan": plan}
+
+    def etcd_version(self, given):
+        """Played data has no format, so only the guards apply."""
+        with mock.patch.object(_client, "EtcdClient", return_value=_Client(self, given)):
+            change = etcd_version.EtcdVersion(_parameters(etcd_version, given))
+        plan = [sentence for _arguments, sentence in change.steps]
+        found = {"kind": change.verdict.kind, "order": change.order, "versions": change.versions, "advice": list(change.verdict.warnings)}
+        return {"changed": bool(plan), "plan": plan, **found}
 
     def etcd_maintenance(self, given):
         self._reach(given)

@@ -10,7 +10,8 @@ from __future__ import annotations
 import copy
 import time
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan, _reboot_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _member_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model as _etcd_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _node_plan
@@ -32,7 +33,7 @@ class Host(Server):
             return {"failed": True, "msg": NO_SPACE}
         try:
             result = {"changed": False, **getattr(self, module)(arguments)}
-        except (Failure, _etcd_model.EtcdError, _member_plan.Refused, _node_plan.NodeError) as error:
+        except (Failure, _etcd_model.EtcdError, _member_plan.Refused, _node_plan.NodeError, _version.VersionError) as error:
             return {"failed": True, "msg": str(error)}
         if result["changed"] and not arguments.get(CHECK):
             self.save()
@@ -61,7 +62,7 @@ class Host(Server):
             "pod_network": network if "flanneld" in state["components"] else None,
             "objects": self._observe_objects() if given.get("objects_server") else None,
             "etcd": None,
-            "reboot": {"reasons": [], "planned": False, "rebooted": False, "boot": "1"} if given.get("reboot") else None,
+            "reboot": self._observe_reboot() if given.get("reboot") else None,
             "space": dict.fromkeys(("/opt", "/var/lib", "/etc"), FREE),
             "unmanaged_services": [],
         }
@@ -79,6 +80,11 @@ class Host(Server):
                 **self._observe_member(EVENTS),
             }
         return {"ansible_facts": {"host_observation": observation}}
+
+    def _observe_reboot(self) -> dict:
+        boot, record = self.boot_id({})["boot"], self.path(_reboot_observe.RECORD)
+        recorded = record.read_text() if record.exists() else ""
+        return {"reasons": [], "planned": recorded == boot, "rebooted": recorded not in ("", boot), "boot": boot}
 
     def _observe_components(self) -> dict:
         """A member that was removed exits at each start."""
@@ -103,6 +109,13 @@ class Host(Server):
         restarts = {name: {"at": time.time(), "seconds": 1.0} for name, action in actions.items() if action == _plan.RESTART}
         files = {**removed, **self.state["files"]}
         return {**result, "observation": {"components": self.state["components"], "files": files, "restarts": restarts}}
+
+    def components_info(self, given):
+        causes = {name: self._why_not_ready(name) for name in given.get("names", self.state["components"]) if self.runs(name)}
+        if given.get("required") and any(causes.values()):
+            raise Failure("Not ready: " + "; ".join(f"{name}: {cause}" for name, cause in causes.items() if cause))
+        restarts = {name: {"at": time.time(), "seconds": 1.0} for name in causes}
+        return {"components": causes, **({"observation": {"restarts": restarts}} if "stopped" in given else {})}
 
     def _apply(self, component: _model.Component, action: str | None, given) -> str:
         """Apply one component. Returns why that has failed. A component that ran before is then rolled back."""

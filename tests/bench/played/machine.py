@@ -118,6 +118,29 @@ class Machine:
             raise Failure(f"file not found: {given['src']}")
         return {"content": base64.b64encode(self.state["contents"][given["src"]].encode()).decode(), "encoding": "base64"}
 
+    def lineinfile(self, given):
+        """For files of one line."""
+        if not given.get(CHECK):
+            self.path(given["path"]).parent.mkdir(parents=True, exist_ok=True)
+            self.path(given["path"]).write_text(given["line"])
+        return {"changed": True}
+
+    # --- what the action reboot of Ansible asks
+
+    def setup(self, _given):
+        return {"ansible_facts": {"ansible_distribution": "Debian", "ansible_distribution_version": "12", "ansible_os_family": "Debian"}}
+
+    def find(self, given):
+        return {"files": [{"path": f"{given['paths'][0]}/{name}"} for name in given["patterns"]]}
+
+    def boot_id(self, _given):
+        return {"boot": str(self.state.get("boots", 1))}
+
+    def shutdown(self, _given):
+        """It is back at once, and its units run as before."""
+        self.state["boots"] = self.state.get("boots", 1) + 1
+        return {"changed": True}
+
     # --- modules of the collection
 
     def history_info(self, given):

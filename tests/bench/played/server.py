@@ -16,6 +16,8 @@ from tests import claims
 from tests.bench.played.host import Host
 
 ARGUMENTS = "ANSIBLE_MODULE_ARGS"
+COMMANDS = ("boot_id", "shutdown")
+"""The connection plugin sends these words for the commands of a reboot. Hosts answer them like modules."""
 Watch = Callable[[str, str, dict, dict], bool]
 """Gets host, module, arguments and answer after each call. Returns whether the answer is held back."""
 
@@ -51,7 +53,7 @@ def serve(folder: Path, calls: list[tuple[str, str, dict]], watch: Watch) -> Ite
                 self.wfile.write(b"\n" if "sh" in host.state.get("fails", ()) else claims.run(program.encode(), root=host.root))
                 return
             try:
-                module, arguments = call_of(program)
+                module, arguments = (program, {}) if program in COMMANDS else call_of(program)
                 calls.append((name, module, arguments))
                 answer = host.answer(module, arguments)
                 if watch(name, module, arguments, answer):

@@ -34,6 +34,8 @@ class Connection(ConnectionBase):
             (path := self._on_host(part[1])).parent.mkdir(parents=True, exist_ok=True)
             path.write_bytes((path.read_bytes()[: int(part[2]) << 20] if path.exists() else b"") + in_data)
             return 0, b"", b""
+        if command := re.search(r"boot_id|shutdown", cmd):
+            in_data = command[0].encode()
         with socket.socket(socket.AF_UNIX) as hosts:
             hosts.connect(os.environ["QUORATE_PLAYED"])
             hosts.sendall(f"{self._play_context.remote_addr}\n".encode() + (in_data or b""))
