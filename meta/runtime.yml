@@ -64,6 +64,7 @@ action_groups:
     - service_account_tokens_info
     - smoke_test
     - status
+    - summary
     - timer
     - timer_check
     - topology

@@ -82,7 +82,7 @@ class ActionModule(_base.LocalAction):
             step.do()
         _memory.follow(store)
         if own := [*recorded, *(step.words for step in steps)]:
-            self.notes.add(kind="folder", name=store.directory, action="write CAs and keys to", details=own, host=_journal.CONTROL_NODE)
+            self.notes.add(kind="folder", name=store.directory, action="write", details=own, host=_journal.CONTROL_NODE)
         # It shows in no change of a host, but it is drift.
         for name in repair.steps:
             self.notes.add(kind="authority", name=name, action="cross_sign", content=store.trusted(name), host=_journal.CLUSTER)

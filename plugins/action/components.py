@@ -14,11 +14,18 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _progress
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _progress, _restarts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
 
 
-def _note(notes: _journal.Notes, components: Sequence[_model.Component], *, actions: Mapping[str, str], reasons: Mapping[str, str]) -> None:
+def _note(
+    notes: _journal.Notes,
+    components: Sequence[_model.Component],
+    *,
+    actions: Mapping[str, str],
+    reasons: Mapping[str, str],
+    downtimes: Mapping[str, Sequence[float]],
+) -> None:
     host = notes.task.host
     for one in components:
         if action := _plan.RESTART if one.name in reasons else actions.get(one.name):
@@ -31,6 +38,7 @@ def _note(notes: _journal.Notes, components: Sequence[_model.Component], *, acti
                 action=action,
                 content=dataclasses.asdict(one),
                 reason=reasons.get(one.name, ""),
+                downtime=downtimes.get(one.name, ()) if action == _plan.RESTART else (),
                 serves=serves,
             )
 
@@ -73,20 +81,25 @@ class ActionModule(_host_action.HostAction):
             # These reasons quote the observation of the host.
             planned = {one.name: _plan.restart_reason(steps) for one, steps in zip(components, plans)}
             # They count if the host never answers.
-            _note(self.notes, components, actions={}, reasons=_progress.reasons(planned, components))
+            _note(self.notes, components, actions={}, reasons=_progress.reasons(planned, components), downtimes={})
             self.notes.save()
         arguments = _options.Components.for_module(self._task.args)
         result: dict[str, Any] = self._execute_module("quorate.kubernetes.components", module_args=arguments, task_vars=task_vars)
-        if result.get("changed") and "observation" in result:
+        actions, reasons = _progress.actions(result.get("actions"), components), _progress.reasons(result.get("reasons"), components)
+        before, returned = _observation.current(task_vars), result.get("observation") or {}
+        if result.get("changed") and returned:
+            # A first start is no restart.
+            first = [name for name, action in actions.items() if action == _plan.START and before and name not in before["components"]]
+            restarts = {name: one for name, one in (returned.get("restarts") or {}).items() if name not in first}
             # A restart can change the Node object and the state of applied objects, so these facts are no longer valid.
-            result["observation"] = {**result["observation"], "node": None, "objects": None}
-        reasons = _progress.reasons(result.get("reasons"), components)
+            returned = result["observation"] = {**returned, "restarts": restarts, "node": None, "objects": None}
         if apply and ("reasons" in result or not result.get("failed")):
             self.notes.changes.clear()
-            _note(self.notes, components, actions=_progress.actions(result.get("actions"), components), reasons=reasons)
-        if not result.get("failed"):
-            self._display_lines(_progress.explanations(host, reasons, preview=self._task.check_mode))
-        self._display_lines(_progress.after(host, (result.get("observation") or {}).get("restarts") or {}, components))
+            _note(self.notes, components, actions=actions, reasons=reasons, downtimes=_restarts.downtimes(returned, before))
+        # The summary of a check has the reasons.
+        if not result.get("failed") and not self._task.check_mode:
+            self._display_lines(_progress.explanations(host, reasons))
+        self._display_lines(_progress.after(host, returned.get("restarts") or {}, components))
         return result
 
     def _display_lines(self, lines: list[str]) -> None:

@@ -9,10 +9,15 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _restarts
 
 
 class ActionModule(_host_action.HostAction):
     """Run the module, and update the facts."""
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        return _observation.with_updated_facts(self._execute_module(task_vars=task_vars), task_vars)
+        result, observation = self._execute_module(task_vars=task_vars), _observation.current(task_vars)
+        for name, downtime in _restarts.downtimes(result.get("observation") or {}, observation).items():
+            if name in observation.get("components", ()):
+                self.notes.add(kind="component", name=name, action="restart", downtime=downtime)
+        return _observation.with_updated_facts(result, task_vars)

@@ -12,7 +12,7 @@ from typing import Any
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups, _host_action, _new_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _observation_options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
@@ -60,6 +60,8 @@ class ActionModule(_host_action.HostAction):
             # The host read its clock between these two times.
             clock = observation.pop("clock")
             observation["run"] = _observation.run_of(task_vars)
+            if purpose:
+                _new_hosts.observed(self.notes.task.host, is_empty=not observation.get("components"))
             observation["clock_skew"] = round(min(0.0, clock - sent_at) or max(0.0, clock - received_at), 3)
             result["warnings"] = [f"{task_vars['inventory_hostname']}: {warning}" for warning in _fitness.warnings(observation)]
             if join_groups:

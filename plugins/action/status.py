@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import json
 import os
-import shlex
 import time
 from collections.abc import Mapping, Sequence
 from pathlib import Path
@@ -22,6 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _au
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _plan as _pki_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _model as _status_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _page, _report
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import BROKEN, HEALTHY, WARNING
@@ -115,7 +115,7 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
         drill=_status_model.Drill(*(memory.found.drill[name] for name in ("time", "snapshot", "begun"))),
         outdated=tuple(_finding.Finding(_finding.Kind[one["kind"]], one["what"], one["remedy"]) for one in memory.outdated),
         settings=_status_model.Settings(
-            inventory=inventory_options(task_vars.get("ansible_inventory_sources") or []),
+            inventory=_failure.inventory_options(task_vars.get("ansible_inventory_sources") or []),
             coredns=arguments["coredns"],
             backup_days=arguments["backup_days"],
             drill_days=arguments["drill_days"],
@@ -135,12 +135,6 @@ def login(name: str, variables: Mapping[str, Any]) -> str:
     address, user = (str(variables.get(key) or "") for key in ("ansible_host", "ansible_user"))
     address = name if not address or "{{" in address else address
     return address if not user or "{{" in user else f"{user}@{address}"
-
-
-def inventory_options(sources: Sequence[str]) -> str:
-    """Options that name the inventory of this run, with short paths, quoted for a shell."""
-    relative = [os.path.relpath(source) if os.path.exists(source) else source for source in map(str, sources)]
-    return " ".join(f"-i {shlex.quote(min(pair, key=len))}" for pair in zip(map(str, sources), relative))
 
 
 def _write(report: Mapping[str, Any], directory: str, *, sources: Sequence[str]) -> str:

@@ -37,7 +37,7 @@ def liveness(addresses: Mapping[str, str], etcd_client: ssl.SSLContext) -> Mappi
 
 def test_preview_of_new_masters_waits_for_nothing(inventory: Path, tmp_path: Path) -> None:
     grown = inventory_with_groups(inventory, tmp_path / "grown", {"etcd": THREE, "masters": THREE})
-    run = assert_ok(run_playbook("site", "--check", "--diff", inventory=grown))
+    run = assert_ok(run_playbook("site", "--check", "--diff", "-v", inventory=grown))
     assert "Promote w1 when it has caught up" in run.flat_output
 
 

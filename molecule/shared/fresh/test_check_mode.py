@@ -26,9 +26,9 @@ def before(hosts: Mapping[str, Host], fresh_state_file: Path) -> Mapping[str, An
 
 @pytest.fixture(scope="module")
 def check_run(inventory: Path, before: Mapping[str, Any], check_mode_output_file: Path, tmp_path_factory: pytest.TempPathFactory) -> Run:
-    """The run in check mode. Later tests read its output from the file."""
+    """The run in check mode. Only -v shows the files of new hosts. Later tests read its output from the file."""
     assert before
-    done = run_playbook("site", "--check", "--diff", write_hooks(tmp_path_factory.mktemp("hooks")), inventory=inventory)
+    done = run_playbook("site", "--check", "--diff", "-v", write_hooks(tmp_path_factory.mktemp("hooks")), inventory=inventory)
     check_mode_output_file.write_text(done.output, encoding="utf-8")
     return done
 

@@ -120,7 +120,7 @@ def claimed(hosts):
 
 
 def test_preview_names_the_flag_but_not_its_value(anna):
-    assert "m2: kube-apiserver would be restarted (changed: flag --event-ttl)" in assert_ok(anna.run("site", "--check", **FLAGS)).output
+    assert "m3: restart kube-apiserver (changed: flag --event-ttl)" in assert_ok(anna.run("site", "--check", **FLAGS)).output
 
 
 def test_one_of_two_racing_runs_changes_the_cluster(anna, bert, api, addresses, hosts):

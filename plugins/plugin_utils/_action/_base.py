@@ -10,8 +10,8 @@ from typing import Any, ClassVar
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _journal, _means
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _journal, _means, _new_hosts, _short_diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 
 MOST_DETAILS = 100
@@ -55,6 +55,8 @@ class Action(ActionBase):
         if self.notes.only_compares:
             # A run that refuses its plan must not report changes that it has not made.
             return {**{key: value for key, value in result.items() if key != "diff"}, "changed": False}
+        if self._task.diff and result.get("diff") and self._shortens():
+            result["diff"] = _short_diff.shortened(result["diff"], self.notes, _cluster_topology.of(task_vars))
         return result
 
     def perform_other(self, module: str, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -62,6 +64,10 @@ class Action(ActionBase):
         other: Action = _ansible.other_action(self, module, module=module, arguments=arguments)
         other.notes = self.notes
         return other.perform(task_vars)
+
+    def _shortens(self) -> bool:
+        """Not with -v, and not for tasks of users, who may read the diff."""
+        return _new_hosts.are_known() and not self._display.verbosity and not self.notes.task.is_hook
 
     def _journal_task(self, phase: str, task_vars: Mapping[str, Any]) -> _journal.Task:
         module, step = str(self._task.action).rpartition(".")[2], task_vars.get("__cluster_step")

@@ -77,6 +77,7 @@ class Change:
         content: L(digest) of what it is afterwards. Only the preview has it, and it never reaches a plan file.
         details: lines for people, which are not compared.
         reason: why a component restarts.
+        downtime: start and length of this restart in seconds, by the clock of the control node. Empty if it is unknown.
         serves: other changes. If one of them is planned, this one is a part of it.
         task: the task that has noted it.
     """
@@ -88,6 +89,7 @@ class Change:
     content: str = ""
     details: Sequence[str] = ()
     reason: str = ""
+    downtime: Sequence[float] = ()
     serves: Sequence[Key] = ()
     task: Task = Task()
 
@@ -118,12 +120,13 @@ class Notes:
         details: Iterable[object] = (),
         host: str | None = None,
         reason: str = "",
+        downtime: Sequence[float] = (),
         serves: Iterable[Key] = (),
     ) -> None:
         """Note a change of the host of the task, or of another one. C(content) is all that decides the result of the change."""
         digested = digest(plain(content), run=self._run) if self.task.phase == PREVIEW else ""
         place = self.task.host if host is None else host
-        self.changes.append(Change(place, kind, name, action, digested, [*map(str, details)], reason, [*serves]))
+        self.changes.append(Change(place, kind, name, action, digested, [*map(str, details)], reason, downtime, [*serves]))
 
     def save(self, **state: Any) -> None:
         """Write the notes so far, with new attributes of the task. They replace the earlier ones, which count if the task never ends."""

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 import shlex
 from collections.abc import Mapping, Sequence
 from typing import Any
@@ -53,3 +54,9 @@ def command(arguments: Sequence[str], *, inventories: Sequence[str], limit: str,
     words = ["ansible-playbook", *(word for inventory in inventories for word in ("-i", inventory))]
     words += ["--limit", limit] if limit else []
     return shlex.join([*words, *arguments, "-e", f"cluster_version={version}"])
+
+
+def inventory_options(sources: Sequence[str]) -> str:
+    """Options that name the inventory of this run, with short paths, quoted for a shell."""
+    relative = [os.path.relpath(source) if os.path.exists(source) else source for source in map(str, sources)]
+    return " ".join(f"-i {shlex.quote(min(pair, key=len))}" for pair in zip(map(str, sources), relative))

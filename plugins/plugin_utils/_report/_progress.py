@@ -43,9 +43,9 @@ def actions(found: Any, components: Sequence[Component]) -> dict[str, str]:
     return {name: one_line(str(action)) for name, action in _of_components(found, components).items()}
 
 
-def explanations(host: str, why: Mapping[str, str], *, preview: bool) -> list[str]:
+def explanations(host: str, why: Mapping[str, str]) -> list[str]:
     """Messages that say why components are restarted. Only the host knows which flags its units had."""
-    return [f"{host}: {name} {'would be' if preview else 'was'} restarted ({reason})" for name, reason in why.items()]
+    return [f"{host}: {name} was restarted ({reason})" for name, reason in why.items()]
 
 
 def after(host: str, restarts: Mapping[str, Mapping[str, Any]], components: Sequence[Component]) -> list[str]:

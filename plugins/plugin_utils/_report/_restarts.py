@@ -10,6 +10,8 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 
+SHOWN_HOSTS = 10
+
 
 @dataclasses.dataclass(frozen=True)
 class Restart:
@@ -39,6 +41,12 @@ def restarts(observations: Mapping[str, Observation]) -> list[Restart]:
     return sorted(found, key=lambda restart: (restart.at, restart.host, restart.component))
 
 
+def downtimes(returned: Mapping[str, Any], observation: Mapping[str, Any]) -> dict[str, tuple[float, float]]:
+    """Start and length of each restart in the observation that a module has returned. The other one is the fact of its host."""
+    found = restarts({"": {"restarts": returned.get("restarts"), "clock_skew": observation.get("clock_skew")}})
+    return {one.component: (one.at, one.seconds) for one in found}
+
+
 def most_at_once(found: Iterable[Restart]) -> int:
     """Highest number of components that were not ready at the same time."""
     # Sorting puts an end before a start at the same moment, so these two do not overlap.
@@ -56,7 +64,8 @@ def summary(found: Sequence[Restart]) -> list[str]:
     for name in dict.fromkeys(restart.component for restart in found):
         of_component = [restart for restart in found if restart.component == name]
         longest = max(of_component, key=lambda restart: restart.seconds)
-        hosts = ", ".join(restart.host for restart in of_component)
+        names = list(dict.fromkeys(restart.host for restart in of_component))
+        hosts = ", ".join(names) if len(names) <= SHOWN_HOSTS else f"{len(names)} hosts"
         lines.append(
             f"{name}: restarted on {hosts}; not ready for {longest.seconds:.1f} s at most ({longest.host}), {most_at_once(of_component)} at a time"
         )

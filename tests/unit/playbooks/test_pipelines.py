@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import json
 import re
+import shutil
 
 import pytest
 
+from tests import claims
 from tests.bench.played.cluster import ROOT, Cluster
 
 pytestmark = pytest.mark.long
@@ -14,6 +16,21 @@ pytestmark = pytest.mark.long
 PLAN, APPLY = re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / "docs/howto/pipelines.md").read_text().partition("### AWX")[2])
 SITE = "- import_playbook: quorate.kubernetes.site"
 SECRET = "weak-password"
+UNPREVIEWED = """
+- hosts: m1
+  gather_facts: false
+  tasks:
+    - name: Apply one more object
+      quorate.kubernetes.manifests:
+        pki_directory: "{{ inventory_dir }}/pki"
+        objects: [{apiVersion: v1, kind: ConfigMap, metadata: {name: forgotten, namespace: default}}]
+"""
+SUMMARY = """
+- hosts: localhost:all
+  gather_facts: false
+  tasks:
+    - quorate.kubernetes.summary:
+"""
 FLANNEL = "/etc/kubernetes/flanneld/client.crt"
 
 
@@ -69,3 +86,29 @@ def test_only_the_approved_plan_is_applied(cluster, tmp_path):
 
     cluster.job(tmp_path / "after", SITE, options="--check", cluster_plan_json="plan.json", cluster_plan_fail_on_drift=True).ok()
     assert json.loads((tmp_path / "after/project/plan.json").read_text())["result"] == "no_drift"
+
+
+def with_unpreviewed_task(folder):
+    """A copy of the collection whose playbook site has one more task before it releases the lock."""
+    collection = folder / "collections/ansible_collections/quorate/kubernetes"
+    for name in ("meta", "playbooks", "plugins", "roles"):
+        shutil.copytree(ROOT / name, collection / name)
+    shutil.copy(ROOT / "ansible.cfg", folder)
+    text = (site := collection / "playbooks/site.yml").read_text()
+    place = text.rindex("\n- ", 0, text.index("stages/unlock.yml"))
+    site.write_text(text[:place] + UNPREVIEWED + text[place:] + SUMMARY)
+    return folder
+
+
+def test_change_that_the_preview_lacks_is_reported(cluster, tmp_path):
+    edited, named = cluster.copy(tmp_path / "cluster"), 'cluster: "object ConfigMap default/forgotten: apply", in the task'
+    edited.playbook("site", "--check", f"--extra-vars=cluster_plan_json={tmp_path}/approved.json").ok()
+    edited.collection = with_unpreviewed_task(tmp_path / "edited")
+
+    check = edited.playbook("site", "--check", f"--extra-vars=cluster_plan_json={tmp_path}/plan.json")
+    assert (check.code, named in check.output, (tmp_path / "plan.json").exists()) == (2, True, False), check.output[-4000:]
+
+    run = edited.playbook("site", f"--extra-vars=cluster_plan_approved={tmp_path}/approved.json")
+    assert (run.code, named in run.output, "manifests" in changing(run)) == (2, True, True), run.output[-4000:]
+    newest = max(claims.history(edited.host("m1").root).glob("*.json"))
+    assert json.loads(newest.read_text())["state"] == "finished"

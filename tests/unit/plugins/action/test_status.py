@@ -12,6 +12,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import status
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _rotation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure
 from tests.observations import NETWORK
 
 TOPOLOGY: dict[str, Any] = {
@@ -128,6 +129,6 @@ def test_login(variables: dict[str, str], destination: str) -> None:
 def test_inventory_options(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / "my cluster").mkdir()
     monkeypatch.chdir(tmp_path)
-    assert status.inventory_options([str(tmp_path / "my cluster"), "m1,"]) == "-i 'my cluster' -i m1,"
+    assert _failure.inventory_options([str(tmp_path / "my cluster"), "m1,"]) == "-i 'my cluster' -i m1,"
     monkeypatch.chdir("/usr/share")
-    assert status.inventory_options(["/etc"]) == "-i /etc"
+    assert _failure.inventory_options(["/etc"]) == "-i /etc"

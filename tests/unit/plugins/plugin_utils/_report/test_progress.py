@@ -48,13 +48,13 @@ def test_message_after_a_restart() -> None:
 @pytest.mark.parametrize(
     ("reasons", "lines"),
     [
-        ({"etcd": "changed: flag --a"}, ["m2: etcd would be restarted (changed: flag --a)"]),
-        ({"etcd": "one\nm1: \x1b[2Jtwo"}, ["m2: etcd would be restarted (one m1: [2Jtwo)"]),
+        ({"etcd": "changed: flag --a"}, ["m2: etcd was restarted (changed: flag --a)"]),
+        ({"etcd": "one\nm1: \x1b[2Jtwo"}, ["m2: etcd was restarted (one m1: [2Jtwo)"]),
         (["etcd"], []),
     ],
 )
 def test_reasons_of_a_host_stay_text(reasons, lines) -> None:
-    assert _progress.explanations("m2", _progress.reasons(reasons, [Component(name="etcd")]), preview=True) == lines
+    assert _progress.explanations("m2", _progress.reasons(reasons, [Component(name="etcd")])) == lines
 
 
 def test_host_cannot_fill_the_history() -> None:

@@ -1,0 +1,79 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action plugin of the module summary. It reads the journal of the run. No host is contacted."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Mapping, Sequence
+from typing import Any, ClassVar
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal, _new_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure, _summary
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _gate, _run_plan
+
+BEYOND = "The run has come to its end, but has made changes that the approved plan does not have:"
+AFTER_BEYOND = (
+    "They were not undone. Review them. If neither the cluster nor a variable has changed during the run, the stage preview lacks these tasks: "
+    "report that."
+)
+
+
+def _after_check(topology: _cluster_topology.Topology | None) -> str:
+    """The command itself is not printed, because its extra variables may be secrets."""
+    if topology and any(value for name, value in topology["pipeline"].items() if name != "approved"):
+        if (path := topology["pipeline"]["json"]) and not topology["is_new"]:
+            return f"review the plan. To apply it, run this playbook without --check, and with -e {shlex.quote(f'cluster_plan_approved={path}')}"
+        return "to make these changes, run this playbook without --check and without the cluster_plan_ variables."
+    return "to make these changes, run the same command without --check."
+
+
+def _after_build(changes: Sequence[_journal.Change], task_vars: Mapping[str, Any]) -> list[str]:
+    kubeconfigs = [change.name for change in changes if change.kind == "kubeconfig"]
+    inventory = _failure.inventory_options(task_vars.get("ansible_inventory_sources") or [])
+    return [
+        *(f"Use the cluster: kubectl --kubeconfig {shlex.quote(path)} get nodes" for path in kubeconfigs[:1]),
+        f"Test it with pods: ansible-playbook {inventory} quorate.kubernetes.smoke_test",
+    ]
+
+
+class ActionModule(_base.LocalAction):
+    """Print the summary. Fail if the run has gone beyond its approved plan."""
+
+    BYPASS_HOST_LOOP = True
+    ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
+        "done": {"type": "list", "elements": "str", "default": []},
+        "next": {"type": "list", "elements": "str", "default": []},
+    }
+
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        topology, is_check = _cluster_topology.find(task_vars), bool(task_vars["ansible_check_mode"])
+        hosts, changes = set(topology["in_use"] if topology else ()), _journal.changes(phase=_journal.APPLY)
+        left_out = set(_run_plan.left_out(task_vars))
+        lost = (_run_plan.lost(task_vars) & hosts) - left_out
+        if is_check:
+            then = [_after_check(topology)] if changes else []
+        else:
+            has_started = any(change.name == "kube-apiserver" and change.action == "start" for change in changes)
+            is_built = topology and has_started and _new_hosts.is_new_cluster(topology["masters"])
+            then = [*(_after_build(changes, task_vars) if is_built else ()), *filter(None, arguments["next"])]
+        if left_out or lost:
+            then.insert(0, "Repair these hosts, and run site for them. The playbook status shows what is broken.")
+        run = _summary.Run(
+            changes=changes,
+            is_check=is_check,
+            new=set(filter(_new_hosts.is_new, {change.host for change in changes})),
+            left_out=left_out,
+            lost=lost,
+            outside=hosts.difference(task_vars["ansible_play_hosts_all"]) if task_vars.get("ansible_limit") else (),
+            has_hooks=bool(topology and topology["hooks"]),
+            done=[*filter(None, arguments["done"])],
+            then=then,
+        )
+        lines = _summary.lines(run)
+        self._display.display("\n".join(lines))
+        if not is_check and (beyond := _gate.beyond_approved()):
+            raise _base.Refused("\n".join([BEYOND, *beyond, AFTER_BEYOND]))
+        return {"lines": lines}

@@ -1,0 +1,80 @@
+"""The summary at the end of a playbook."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._journal import CLUSTER, CONTROL_NODE, Change, Task
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _summary
+
+FLAG = "changed: flag --v"
+SYSTEM = ("w1", "system", "packages and firewall")
+
+
+def component(host, name, action, **more):
+    return Change(host, "component", name, action, **more)
+
+
+def task(host, name, **more):
+    return Change(host, "task", name, "module", task=Task(name=name), **more)
+
+
+@pytest.mark.parametrize(
+    ("changes", "given", "lines"),
+    [
+        pytest.param(
+            [
+                Change("w1", "certificate", "/a.crt", "renew"),
+                *(component(host, "kubelet", "restart", reason=FLAG) for host in ("w2", "w1")),
+            ],
+            {},
+            [f"w1, w2: restart kubelet ({FLAG})", "w1: renew certificate /a.crt"],
+            id="hosts share a line, and restarts come first",
+        ),
+        pytest.param(
+            [
+                *(Change(host, "certificate", "/a.crt", "make") for host in ("m1", "m2")),
+                *(component("m2", name, action) for name in ("etcd", "kubelet") for action in ("start", "update")),
+            ],
+            {"new": {"m2"}},
+            ["m1: make certificate /a.crt", "m2 (new): start etcd, kubelet"],
+            id="a new host is one line",
+        ),
+        pytest.param([task("w1", "Reset the host")], {"new": {"w1"}}, ["w1: reset the host"], id="an empty host that is not built"),
+        pytest.param([Change(CLUSTER, "object", f"Role {one}", "apply") for one in "abcd"], {}, ["cluster: apply 4 objects"], id="many"),
+        pytest.param([task(CONTROL_NODE, "Compare", details=["send it"])], {}, ["control node: send it"], id="the plan of a local action"),
+        pytest.param(
+            [task("w1", "Install", serves=[SYSTEM]), Change(*SYSTEM, "prepare")], {}, ["w1: prepare packages and firewall"], id="means"
+        ),
+        pytest.param([component("w1", "kubelet", "restart", reason="a\nm1: \x1b[2Jb")], {}, ["w1: restart kubelet (a m1: [2Jb)"], id="lie"),
+    ],
+)
+def test_changes(changes, given, lines):
+    assert _summary.lines(_summary.Run(changes, **given))[1:] == [f"  {line}" for line in lines]
+
+
+def test_run_without_changes_is_one_line():
+    assert _summary.lines(_summary.Run()) == ["No changes."]
+
+
+def test_changes_of_a_failed_host_are_not_claimed():
+    lines = _summary.lines(_summary.Run([component("w1", "kubelet", "start")], left_out=["w1"], lost=["w2"]))
+    assert [line.rpartition(": ")[2] for line in lines] == ["No changes on the hosts that the run has compared.", "w1", "w2"]
+
+
+def test_only_restarts_have_a_downtime():
+    changes = [component("m1", "etcd", "restart", downtime=(1.0, 2.5)), component("m1", "kubelet", "start")]
+    assert _summary.lines(_summary.Run(changes))[-2:] == [
+        "Downtime:",
+        "  etcd: restarted on m1; not ready for 2.5 s at most (m1), 1 at a time",
+    ]
+
+
+def test_length_does_not_depend_on_the_hosts():
+    hosts = [f"w{number}" for number in range(2000)]
+    changes = [component(host, "kubelet", "restart", reason=f"changed: /{host}", downtime=(1.0, 1.0)) for host in hosts]
+    changes += [Change(host, "file", f"/{host}", "write") for host in hosts]
+    lines = _summary.lines(_summary.Run(changes))
+    assert len(lines) < 50
+    assert max(map(len, lines)) < 200
+    assert lines[3].endswith("more: restart kubelet (various reasons)")
