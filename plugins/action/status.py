@@ -84,7 +84,7 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
     """The facts that the tasks of the role status have registered, and those of the control node."""
     topology, hostvars = plain(task_vars["cluster_topology"]), task_vars["hostvars"]
     names = [name for name in task_vars["ansible_play_hosts_all"] if name in topology["hosts"]]
-    variables = {name: _ansible.raw_variables(hostvars, name) for name in names}
+    variables = {name: _read_variables(hostvars, name) for name in names}
     cluster = _registered(variables, "status_cluster")
     store = _authority.AuthorityStore(arguments["pki_directory"])
     issuers = {name: store.issuer(name) for name in (_pki_model.ALL_AUTHORITIES if topology.get("pools") else _pki_model.AUTHORITIES)}
@@ -123,6 +123,12 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
             certificate_seconds=_pki_plan.renewal_window(arguments["certificate_days"], arguments["renew_before_days"]) / 2,
         ),
     )
+
+
+def _read_variables(hostvars: Mapping[str, Any], name: str) -> dict[str, Any]:
+    """Only these, because all variables of a host have a copy of its facts."""
+    variables = _ansible.raw_variables(hostvars, name)
+    return {key: variables.get(key) for key in ("status_host", "status_cluster", "status_etcd", "ansible_host", "ansible_user")}
 
 
 def _registered(variables: Mapping[str, Mapping[str, Any]], name: str) -> Mapping[str, Any]:
