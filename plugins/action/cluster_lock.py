@@ -164,6 +164,7 @@ class ActionModule(_host_action.HostAction):
     def _release(self, folder: _folder.Folder, _arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         if self._task.check_mode or not folder.claim():
             return {}
+        self.perform_other("quorate.kubernetes.cluster_records", {}, dict(task_vars))
         folder.finish(absent=sorted({*_run_plan.lost(task_vars), *_run_plan.left_out(task_vars)}))
         with contextlib.ExitStack() as files:
             keepers = [files.enter_context(folder.keeper(host).open("r+b")) for host in folder.held()]

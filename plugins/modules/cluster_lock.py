@@ -37,7 +37,7 @@ options:
       - V(claimed) takes the claim on one host. It fails if another run holds it, but not if the host is unreachable.
       - V(held) fails if the run has asked for the lock, and does not hold it on a majority of the hosts now.
       - V(read) only reads the records of one host.
-      - V(released) records that the run has finished, and gives all claims back.
+      - V(released) stores the records of the cluster, records that the run has finished, and gives all claims back.
     type: str
     choices: [claimed, held, read, released]
     required: true
