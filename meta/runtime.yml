@@ -13,6 +13,7 @@ action_groups:
     - cluster_info
     - cluster_lock
     - cluster_records
+    - compare_host
     - component_plan
     - components
     - components_info

@@ -75,11 +75,10 @@
         tasks_from: observe
 
     - name: Decide what follows from the observations
-      ansible.builtin.import_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: decide
-      vars:
-        __cluster_part: survey
+      quorate.kubernetes.run_plan:
+        part: survey
+      # One plan for all hosts.
+      run_once: true
 
 - name: Find the masters that match the inventory
   # Only their API servers are restarted with the new member. On the others a restart would also apply unrelated changes.

@@ -5,7 +5,8 @@
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
   vars:
-    __observe_reboot: true
+    __cluster_observes_reboots: true
+    __cluster_playbook: {drains: true}
 
 - name: Read the state of the cluster, if versions change
   import_playbook: stages/cluster_state.yml
@@ -22,13 +23,11 @@
         tasks_from: plan
 
     - name: Decide which hosts each play changes
-      ansible.builtin.import_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: decide
-      vars:
-        __cluster_part: changes
-        __cluster_compared: [reboot]
-        __plan_drains: true
+      quorate.kubernetes.run_plan:
+        part: changes
+        compared: [reboot]
+      # One plan for all hosts.
+      run_once: true
 
 - name: Decide the order of the reboots
   import_playbook: stages/order.yml
@@ -46,14 +45,14 @@
       run_once: true
 
 - name: Run the hook before_run
-  import_playbook: stages/hook.yml
+  import_playbook: stages/before_changes.yml
   vars:
-    __cluster_hook: before_run
+    __cluster_hooks: [before_run]
 
 - name: Save a snapshot of etcd, if a member reboots
   import_playbook: stages/snapshot.yml
   vars:
-    __snapshot_needed: "{{ lookup('quorate.kubernetes.plan', 'changes.interrupt_etcd') | length > 0 }}"
+    __snapshot_if: changes.interrupt_etcd
 
 # Before other nodes are drained, because the evicted pods need a node.
 - name: Uncordon nodes that an interrupted run left cordoned
@@ -104,10 +103,11 @@
         - name: Run the hook before_host
           ansible.builtin.include_role:
             name: quorate.kubernetes.cluster
-            tasks_from: hook
+            tasks_from: run_hook
           vars:
             __cluster_hook: before_host
             hook_step: reboot_hosts
+          when: "'before_host' in cluster_topology.hooks"
 
         # An upgraded package may restart services.
         - name: Check that etcd and the API can do without the host
@@ -162,12 +162,9 @@
 - name: Check that the run has done its plan
   import_playbook: stages/verify.yml
   vars:
-    __observe_reboot: true
+    __cluster_observes_reboots: true
 
-- name: Run the hook after_run
-  import_playbook: stages/hook.yml
-  vars:
-    __cluster_hook: after_run
-
-- name: Release the lock of the cluster
+- name: Run the hook after_run, and release the lock
   import_playbook: stages/unlock.yml
+  vars:
+    __cluster_hooks: [after_run]

@@ -17,6 +17,8 @@
 - name: Check the inventory and observe the hosts that stay
   import_playbook: stages/observe.yml
   vars:
+    # The members that stay remain as they are.
+    __cluster_playbook: {keeps_etcd: true}
     __cluster_expelled: "{{ remove_hosts | default([]) if remove_compromised | default(false) | bool else [] }}"
     __cluster_leaving: "{{ remove_hosts | default([]) | quorate.kubernetes.as_list + remove_members | default([]) | quorate.kubernetes.as_list }}"
 
@@ -44,11 +46,10 @@
       run_once: true
 
     - name: Decide which of the leaving hosts are reset
-      ansible.builtin.import_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: decide
-      vars:
-        __cluster_part: removal
+      quorate.kubernetes.run_plan:
+        part: removal
+      # One plan for all hosts.
+      run_once: true
 
 - name: Read the members of etcd
   hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}"
@@ -187,14 +188,15 @@
 # Load balancers and API servers stop using the leaving hosts before anything is stopped there.
 - name: Plan the changes of the hosts that stay
   import_playbook: stages/plan.yml
-  vars:
-    __plan_etcd: false
 
 - name: Change the control plane
   import_playbook: stages/control_plane.yml
 
 - name: Change the nodes
   import_playbook: stages/nodes.yml
+
+- name: Change the nodes of pools
+  import_playbook: stages/pools.yml
 
 # The removal of a member cannot be undone. An API server that still runs with the former members could be left without one.
 - name: Check that the hosts that stay no longer need those that leave
@@ -259,28 +261,21 @@
       # Any master can do it.
       run_once: true
 
-- name: Free the names and addresses of the hosts that have left for pools
+# This run has published the pools since its observation.
+- name: Observe the masters again, if the cluster has pools
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.masters') if lookup('quorate.kubernetes.plan', 'survey.pool_master') else [] }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    # This run has published the pools since its observation.
-    - name: Observe the master again
+    - name: Observe the master
       ansible.builtin.include_role:
         name: quorate.kubernetes.cluster
         tasks_from: observe
 
-    - name: Publish the pools
-      ansible.builtin.include_role:
-        name: quorate.kubernetes.pools
-        tasks_from: publish
-      vars:
-        __pools_hosts_have_left: true
-      when: inventory_hostname in lookup('quorate.kubernetes.plan', 'survey.pool_master')
-
-- name: Finish the cluster
+- name: Finish the cluster, and free the names and addresses of the hosts for pools
   import_playbook: stages/finish.yml
+  vars: {__pools_hosts_have_left: true}
 
 - name: Check that the members have left etcd
   # In check mode they are still there.

@@ -38,7 +38,7 @@
 
 - name: Install programs and certificates
   import_playbook: stages/prepare.yml
-  vars: {__cluster_restores: true}
+  vars: {__pki_restores: true}
 
 - name: Copy the snapshot to the members
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.etcd') }}"
@@ -117,11 +117,7 @@
   import_playbook: stages/plan.yml
   when: not ansible_check_mode  # it needs the restored state
 
-- name: Change etcd
-  import_playbook: stages/etcd.yml
-  when: not ansible_check_mode  # it needs the restored state
-
-- name: Change the control plane
+- name: Change etcd and the control plane
   import_playbook: stages/control_plane.yml
   when: not ansible_check_mode  # it needs the restored state
 
@@ -137,6 +133,10 @@
 
 - name: Change the nodes
   import_playbook: stages/nodes.yml
+  when: not ansible_check_mode  # it needs the restored state
+
+- name: Publish the pools
+  import_playbook: stages/pools.yml
   # The snapshot has Nodes of pools whose machines may be gone. The next play finds out.
   vars: {__pools_publishes_only: true}
   when: not ansible_check_mode  # it needs the restored state
@@ -152,17 +152,6 @@
       ansible.builtin.import_role:
         name: quorate.kubernetes.restore
         tasks_from: await_nodes
-
-- name: Update the machines of pools that have survived
-  hosts: "{{ [] if ansible_check_mode else lookup('quorate.kubernetes.plan', 'survey.pool_master') }}"
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  any_errors_fatal: true
-  tasks:
-    - name: Update the nodes of the pools
-      ansible.builtin.include_role:
-        name: quorate.kubernetes.pools
-        tasks_from: update
 
 - name: Finish the cluster
   import_playbook: stages/finish.yml

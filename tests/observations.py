@@ -19,6 +19,7 @@ EXPECTS = {
     "abilities": {},
 }
 NETWORK = {
+    "store": "kubernetes",
     "plugin": "flannel",
     "is_own": False,
     "pki_kinds": ["kube_proxy", "flannel_kubernetes"],

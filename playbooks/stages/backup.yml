@@ -2,13 +2,14 @@
 # Saves a snapshot of etcd with the keys that open it. The hosts have to be observed before.
 # With __backup_if_set_up: true it has no hosts unless the archive has a passphrase. A remote needs one too.
 - name: Save a backup
-  hosts: "{{ __backup_members if __backup_members and (not __backup_if_set_up | default(false) or __backup_has_passphrase) else [] }}"
+  hosts: "{{ __backup_members if __backup_members and (not __backup_if_set_up or __backup_has_passphrase) else [] }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   # Any healthy member has all data, and everything else is on the control node.
   run_once: true
   vars:
+    __backup_if_set_up: false
     __backup_members: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}"
     # A play has no variables of hosts before it has hosts, but already the defaults of its roles.
     __backup_has_passphrase: >-

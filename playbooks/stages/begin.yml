@@ -3,7 +3,8 @@
 # With __cluster_lock: false, other runs may work on the cluster meanwhile.
 - name: Check the inventory
   # localhost, so that an inventory without hosts is an error too. all, so that the check also runs with a limit.
-  hosts: localhost:all
+  # Ansible loads filters and tests at their first use. In a task, that is a new process each time. These processes inherit what a play has loaded.
+  hosts: "{{ ['localhost', 'all'] | quorate.kubernetes.as_list | select('string') | list }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true

@@ -17,12 +17,11 @@
             tasks_from: leave_out
 
     - name: Decide what follows from the observations
-      ansible.builtin.import_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: decide
-      vars:
-        __cluster_part: survey
-        __cluster_identify: true
+      quorate.kubernetes.run_plan:
+        part: survey
+        identify: true
+      # One plan for all hosts.
+      run_once: true
 
 - name: Use the addresses that were found on hosts, and what the kernels of a new cluster can do
   hosts: "{{ ['localhost', 'all'] if lookup('quorate.kubernetes.plan', 'survey.changes_topology') else [] }}"
@@ -40,8 +39,7 @@
         __cluster_run: "{{ cluster_topology.run }}"
 
     - name: Decide again what follows from the observations
-      ansible.builtin.include_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: decide
-      vars:
-        __cluster_part: survey
+      quorate.kubernetes.run_plan:
+        part: survey
+      # One plan for all hosts.
+      run_once: true

@@ -1,5 +1,5 @@
 ---
-- name: Check the CAs, and find the workers without changes
+- name: Check the CAs
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -9,42 +9,39 @@
       ansible.builtin.import_role:
         name: quorate.kubernetes.pki
         tasks_from: authorities
-      # They are files of the control node.
-      run_once: true
 
     - name: Compare the workers that are alike
-      ansible.builtin.import_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: decide
-      vars:
-        __cluster_part: unchanged
+      quorate.kubernetes.run_plan:
+        part: unchanged
+      # One plan for all hosts.
+      run_once: true
 
-- name: Send new CAs and keys to the remote, before a host uses them
-  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.with_remote') }}"
+# Only the hosts that differ take part in the plays that follow.
+- name: Find the hosts that differ
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.maybe_unchanged') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Compare the folder with the remote
-      ansible.builtin.include_role:
-        name: quorate.kubernetes.pki
-        tasks_from: remote
-      vars:
-        __pki_remote_required: pki
-      # They are files of the control node.
+    - name: Compare programs, certificates and components
+      quorate.kubernetes.compare_host:
+      register: __cluster_comparison
+
+    - name: Leave the hosts without changes alone
+      quorate.kubernetes.run_plan:
+        part: differing
+      # One plan for all hosts.
       run_once: true
 
 - name: Fetch what the hosts lack
-  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.to_compare') }}"
+  hosts: "{{ lookup('quorate.kubernetes.steps', 'fetch', want='hosts') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    # Before anything is installed, so that a missing or wrong file for one host stops the run for all.
-    - name: Fetch and verify the programs
-      ansible.builtin.import_role:
-        name: quorate.kubernetes.artifacts
-        tasks_from: fetch
+    - name: Take the steps of the plan
+      ansible.builtin.import_tasks: ../tasks/steps.yml
+      vars: {__cluster_stages: [fetch], __cluster_mode: own}
 
     # The digests that were just pinned, and the stage of a rotation.
     - name: Store the records in the cluster
@@ -53,66 +50,24 @@
       run_once: true
 
     - name: Decide which hosts get programs
-      ansible.builtin.import_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: decide
-      vars:
-        __cluster_part: programs
+      quorate.kubernetes.run_plan:
+        part: programs
+      # One plan for all hosts.
+      run_once: true
 
-- name: Install missing programs
-  hosts: "{{ lookup('quorate.kubernetes.plan', 'programs.hosts') }}"
+- name: Install programs and certificates
+  hosts: "{{ lookup('quorate.kubernetes.steps', 'prepare', want='hosts') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   serial: "{{ lookup('quorate.kubernetes.plan', 'programs.batches') }}"
-  tasks:
-    - name: Install the programs, or leave the host out
-      vars:
-        __fail_on_lost_connection: true
-      block:
-        - name: Install the programs
-          ansible.builtin.include_role:
-            name: quorate.kubernetes.artifacts
-            tasks_from: install
-      rescue:
-        - name: Leave the host out, or fail
-          ansible.builtin.include_role:
-            name: quorate.kubernetes.cluster
-            tasks_from: leave_out
-            apply: {any_errors_fatal: true}
-
-- name: Prepare the operating system
-  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.prepare_system') }}"
-  strategy: ansible.builtin.linear
-  gather_facts: false
   tasks:
     - name: Prepare the host, or leave it out
       vars:
         __fail_on_lost_connection: true
       block:
-        - name: Install missing packages, and accept connections from hosts and pods
-          ansible.builtin.include_role:
-            name: quorate.kubernetes.node
-            tasks_from: system
-      rescue:
-        - name: Leave the host out, or fail
-          ansible.builtin.include_role:
-            name: quorate.kubernetes.cluster
-            tasks_from: leave_out
-            apply: {any_errors_fatal: true}
-
-- name: Install certificates
-  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.to_compare') }}"
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  tasks:
-    - name: Install the certificates, or leave the host out
-      vars:
-        __fail_on_lost_connection: true
-      block:
-        - name: Install the certificates
-          ansible.builtin.import_role:
-            name: quorate.kubernetes.pki
-            tasks_from: certificates
+        - name: Take the steps of the plan
+          ansible.builtin.import_tasks: ../tasks/steps.yml
+          vars: {__cluster_stages: [prepare], __cluster_mode: in_order}
       rescue:
         - name: Leave the host out, or fail
           ansible.builtin.include_role:

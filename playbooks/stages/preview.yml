@@ -1,21 +1,26 @@
 ---
 # A check that writes a plan and the run that applies it both compare here, before the first change. So equal states give equal plans.
-- name: Compare everything without changing it
-  import_playbook: preview_changes.yml
-  vars: {__cluster_previews: true}
-
-- name: Stop unless the plan is the approved one
-  hosts: "{{ lookup('quorate.kubernetes.plan', 'preview.cluster.hosts') }}"
+# These are the steps of the later stages that compare. Their modules note what differs.
+- name: Preview the changes, if there are plan files
+  hosts: "{{ lookup('quorate.kubernetes.steps', 'preview_hosts', 'preview_cluster', want='hosts') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  check_mode: true
+  diff: false
+  vars:
+    __cluster_phase: preview
   tasks:
-    - name: Compare the plans
-      ansible.builtin.include_role:
-        name: quorate.kubernetes.upgrade
-        tasks_from: plan_file
-      vars:
-        __upgrade_plan_state: approved
-      when: cluster_topology.pipeline.approved | length > 0
+    - name: Compare the host
+      ansible.builtin.import_tasks: ../tasks/steps.yml
+      vars: {__cluster_stages: [preview_hosts], __cluster_mode: own}
+
+    - name: Decide what happens to each host
+      quorate.kubernetes.run_plan:
+        part: preview_changes
       # One plan for all hosts.
       run_once: true
+
+    - name: Compare what belongs to the cluster
+      ansible.builtin.import_tasks: ../tasks/steps.yml
+      vars: {__cluster_stages: [preview_cluster], __cluster_mode: own}

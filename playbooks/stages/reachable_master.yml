@@ -6,8 +6,7 @@
   gather_facts: false
   tasks:
     - name: Put it into the plan
-      ansible.builtin.import_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: decide
-      vars:
-        __cluster_part: survey
+      quorate.kubernetes.run_plan:
+        part: survey
+      # One plan for all hosts.
+      run_once: true

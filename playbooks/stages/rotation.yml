@@ -1,4 +1,14 @@
 ---
+- name: Check the inventory and observe the hosts
+  import_playbook: observe.yml
+  vars: {__cluster_installs: true}
+
+- name: Read the state of the cluster, if versions change
+  import_playbook: cluster_state.yml
+
+- name: Check the hosts and versions
+  import_playbook: preflight.yml
+
 # Old and new are accepted before the new one is used. And the old one is refused only after nothing needs it any more.
 - name: Accept the new CAs and keys beside the old ones
   import_playbook: rotation_stage.yml
@@ -6,6 +16,10 @@
     __rotate_stage: add
     # The next stage replaces all certificates. So a CA without a key has nothing to sign here, and can be replaced too.
     pki_renew_before_days: 1
+
+- name: Observe the hosts again
+  import_playbook: observe_hosts.yml
+  when: rotate_until | default('drop') != 'add'
 
 - name: Use the new CAs and keys
   import_playbook: rotation_stage.yml
@@ -87,6 +101,10 @@
         tasks_from: encryption_keys
       # Any member has them all.
       run_once: true
+
+- name: Observe the hosts again
+  import_playbook: observe_hosts.yml
+  when: rotate_until | default('drop') == 'drop'
 
 - name: No longer accept the old CAs and keys
   import_playbook: rotation_stage.yml

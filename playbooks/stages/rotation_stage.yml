@@ -1,17 +1,6 @@
 ---
 # One stage of a rotation. It changes the CAs or keys on the control node, and then applies them to all hosts like the playbook site.
-- name: Check the inventory and observe the hosts
-  import_playbook: observe.yml
-  vars:
-    __cluster_installs: true
-    __cluster_run: "{{ cluster_topology.run | default('') }}"
-
-- name: Read the state of the cluster, if versions change
-  import_playbook: cluster_state.yml
-
-- name: Check the hosts and versions
-  import_playbook: preflight.yml
-
+# The hosts have to be observed just before.
 - name: Change the CAs and keys on the control node
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
   strategy: ansible.builtin.linear
@@ -29,10 +18,7 @@
 - name: Plan the changes
   import_playbook: plan.yml
 
-- name: Change etcd
-  import_playbook: etcd.yml
-
-- name: Change the control plane
+- name: Change etcd and the control plane
   import_playbook: control_plane.yml
 
 - name: Change the nodes

@@ -1,9 +1,12 @@
 ---
 - name: Save a snapshot of etcd
-  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') if __snapshot_needed | default(true) else [] }}"
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') if lookup('quorate.kubernetes.plan', __snapshot_if) else [] }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  vars:
+    # The field of the plan that says whether it is needed.
+    __snapshot_if: survey.etcd
   tasks:
     - name: Save the snapshot from one member
       ansible.builtin.import_role:

@@ -1,21 +1,16 @@
 ---
-- name: Send what the run has changed to the remote
-  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.with_remote') }}"
+- name: Run hooks, and write the remote and the plan files
+  hosts: "{{ lookup('quorate.kubernetes.steps', 'after_changes', want='hosts') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  vars:
+    # The hooks that run here.
+    __cluster_hooks: []
   tasks:
-    - name: Store the records in the cluster, because the remote may be down
-      quorate.kubernetes.cluster_records:
-      # They belong to the cluster.
-      run_once: true
-
-    - name: Compare the folder with the remote
-      ansible.builtin.include_role:
-        name: quorate.kubernetes.pki
-        tasks_from: remote
-      # They are files of the control node.
-      run_once: true
+    - name: Take the steps of the plan
+      ansible.builtin.import_tasks: ../tasks/steps.yml
+      vars: {__cluster_stages: [after_changes], __cluster_mode: once}
 
 # A run that ends before this stage is recorded as failed. Its keepers release the lock then.
 - name: Release the lock of the cluster
@@ -23,11 +18,6 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    - name: Store the records in the cluster
-      quorate.kubernetes.cluster_records:
-      # They belong to the cluster.
-      run_once: true
-
     - name: Record that the run has finished, and release the lock
       quorate.kubernetes.cluster_lock:
         state: released

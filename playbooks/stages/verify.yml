@@ -1,26 +1,27 @@
 ---
-- name: Observe the changed hosts again
-  hosts: "{{ lookup('quorate.kubernetes.plan', 'changes.verify') }}"
+# The changed hosts are observed and compared again. If one still differs, and for objects of the cluster, the steps that have found a change
+# run again in check mode.
+- name: Check that the run has done its plan
+  hosts: "{{ lookup('quorate.kubernetes.steps', 'verify', 'verify_steps', want='hosts') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  check_mode: true
+  diff: false
   vars:
-    __cluster_planned: "{{ lookup('quorate.kubernetes.plan', 'changes.hosts', inventory_hostname) }}"
+    __cluster_phase: verify
+    # The playbook heal usually has nothing to plan.
+    __verify_needs_plan: true
   tasks:
     - name: Observe and compare the host
-      ansible.builtin.include_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: verify
+      ansible.builtin.import_tasks: ../tasks/steps.yml
+      vars: {__cluster_stages: [verify], __cluster_mode: own}
 
-- name: Check that the run has done its plan
-  # Not from the plan, so that this play runs even if no other had hosts.
-  hosts: localhost:all
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  any_errors_fatal: true
-  tasks:
+    - name: Find out what is left
+      ansible.builtin.import_tasks: ../tasks/steps.yml
+      vars: {__cluster_stages: [verify_steps], __cluster_mode: own}
+
     - name: Hold each planned step against what the hosts report
       quorate.kubernetes.run_check:
-        # The playbook heal usually has nothing to plan.
-        required: "{{ __verify_needs_plan | default(true) }}"
+        required: "{{ __verify_needs_plan }}"
       # One report for all hosts.
       run_once: true

@@ -62,7 +62,7 @@ class ActionModule(_host_action.HostAction):
         return {"changed": False, "enough": True, **verb(_folder.of_this_run(), arguments, task_vars)}
 
     def _take(self, folder: _folder.Folder, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        cluster, host = _run_plan.current(task_vars).cluster, arguments["host"]
+        cluster, host = _run_plan.current().cluster, arguments["host"]
         claim = folder.claim()
         if not claim:
             chosen = set(task_vars["ansible_play_hosts_all"]).intersection(cluster.inventory)
@@ -89,7 +89,7 @@ class ActionModule(_host_action.HostAction):
 
     def _read(self, _lock: _folder.Folder, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """A run stores new records on every host that it reaches, so a majority of hosts with records is enough."""
-        hosts, memory, result = _run_plan.current(task_vars).cluster.lock, _memory.read(), {}
+        hosts, memory, result = _run_plan.current().cluster.lock, _memory.read(), {}
         if not memory.secrets or 2 * len(set(memory.with_records).intersection(hosts)) > len(hosts):
             return {}
         if arguments["host"] not in {*memory.with_records, *memory.silent}:

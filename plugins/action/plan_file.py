@@ -98,7 +98,7 @@ class Pipeline:
             raise _base.Refused(f"Nothing was changed, because the approved plan {path} {error}.") from None
 
     def _planned(self) -> list[_journal.Change]:
-        plan = _run_plan.current(self._task_vars)
+        plan = _run_plan.current()
         if "preview_changes" not in plan.decided:
             raise _base.Refused("The run has no plan, because the stage preview has not come to its end. Correct the errors above.")
         return [
@@ -107,7 +107,7 @@ class Pipeline:
         ]
 
     def _document(self, changes: Sequence[_journal.Change]) -> _plan_file.Document:
-        plan = _run_plan.current(self._task_vars)
+        plan = _run_plan.current()
         compared = set(plan.preview.survey.hosts).intersection(self._task_vars["ansible_play_hosts"])
         # A hook may have set a variable after the preview.
         compared -= set(plan.changes.hosts).difference(change.host for change in changes)

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision, _groups
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _groups
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import (
@@ -30,7 +30,7 @@ def version_change(topology: Topology, hostvars: Mapping[str, Any], *, minor: bo
     )
 
 
-class ActionModule(_decision.DecisionAction):
+class ActionModule(_base.LocalAction):
     """Fail with all errors of all hosts."""
 
     BYPASS_HOST_LOOP = True
@@ -40,10 +40,10 @@ class ActionModule(_decision.DecisionAction):
         "restores": {"type": "bool", "default": False},
     }
 
-    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         topology, hostvars = _cluster_topology.of(task_vars), task_vars["hostvars"]
         observed = _observation.of_hosts(task_vars["ansible_play_hosts"], hostvars, run=topology["run"])
-        other_version = _run_plan.data(task_vars)["survey"]["other_version"] or task_vars["groups"].get(_groups.OTHER_VERSION)
+        other_version = _run_plan.data()["survey"]["other_version"] or task_vars["groups"].get(_groups.OTHER_VERSION)
         found = _checks.findings(
             Facts(
                 topology,
@@ -59,5 +59,5 @@ class ActionModule(_decision.DecisionAction):
         for line in notes:
             self._display.display(line)
         if errors:
-            raise _decision.Refused("\n".join(["The run stops because of these errors:", *errors]))
+            raise _base.Refused("\n".join(["The run stops because of these errors:", *errors]))
         return {"notes": notes}

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _host_plans
@@ -30,13 +30,13 @@ def steps(
     return _host_plans.steps(topology, hostvars, _host_plans.with_drains(topology, hostvars, plans, drain=drain), returning=returning)
 
 
-class ActionModule(_decision.DecisionAction):
+class ActionModule(_base.LocalAction):
     """Return the order and print it."""
 
     BYPASS_HOST_LOOP = True
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {"drain": {"type": "bool", "default": False}}
 
-    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         returning = task_vars["groups"].get(RETURNING, ())
         found = steps(task_vars["cluster_topology"], task_vars["hostvars"], returning=returning, drain=arguments["drain"])
         order = _decide.order(found, nodes=(), starts_masters=False)

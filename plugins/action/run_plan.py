@@ -6,20 +6,23 @@
 from __future__ import annotations
 
 import dataclasses
+import functools
 from collections.abc import Callable, Mapping
 from typing import Any, ClassVar
 
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _alike
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _identity
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _host_plans, _model, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _host_plans, _model, _run_plan, _steps
+
+AFTER_SURVEY = ("unchanged", "differing", "programs", "changes", "order")
 
 
 class Run:
@@ -34,10 +37,9 @@ class Run:
         self._hostvars = task_vars["hostvars"]
 
     def cluster(self, _former: _model.Plan) -> _model.Plan:
-        """A new plan. What was decided for an earlier topology does not count any more."""
-        cluster = _decide.cluster(self._topology, self._task_vars["groups"], leaves_out=self._arguments["leaves_out"])
-        previews = any(self._topology["pipeline"].values())
-        return _model.Plan(cluster=cluster, preview=_model.Preview(cluster) if previews else _model.Preview())
+        """The module topology has done it already."""
+        playbook = _model.Playbook(leaves_out=self._arguments["leaves_out"])
+        return _decide.begin(self._topology, self._task_vars["groups"], playbook)
 
     def survey(self, plan: _model.Plan) -> _model.Plan:
         found = _observation.of_hosts(self._task_vars["ansible_play_hosts"], self._hostvars, run=self._topology["run"])
@@ -47,7 +49,14 @@ class Run:
         survey = _decide.survey(self._topology, observations, connected=[*self._arguments["connected"], *witnesses])
         found_addresses = self._identify(observations) if self._arguments["identify"] else {}
         changes = bool(found_addresses or survey.abilities)
-        return dataclasses.replace(plan, survey=dataclasses.replace(survey, found_addresses=found_addresses, changes_topology=changes))
+        absent = sorted(_run_plan.lost(self._task_vars).intersection(plan.cluster.hosts))
+        survey = dataclasses.replace(survey, found_addresses=found_addresses, changes_topology=changes, absent=absent)
+        survey = dataclasses.replace(survey, number=plan.survey.number + 1)
+        # What has followed from earlier observations does not count any more.
+        decided = [part for part in plan.decided if part not in AFTER_SURVEY]
+        return dataclasses.replace(
+            plan, survey=survey, programs=_model.Programs(), changes=_model.Changes(), order=_model.Order(), decided=decided
+        )
 
     def _identify(self, observations: Mapping[str, Mapping[str, Any]]) -> Mapping[str, str]:
         """The addresses that the topology lacks. Raises L(Refused) if one is not clear, or if a machine is another host of the inventory."""
@@ -55,7 +64,7 @@ class Run:
         confusions = list(_identity.confusions({**self._topology["leaving"], **self._topology["hosts"]}, identities))
         found = _addresses.find(self._topology, observations)
         if problems := confusions or found.problems:
-            raise _decision.Refused("\n".join(["Nothing was changed.", *problems]))
+            raise _base.Refused("\n".join(["Nothing was changed.", *problems]))
         return found.addresses
 
     def unchanged(self, plan: _model.Plan) -> _model.Plan:
@@ -64,32 +73,39 @@ class Run:
         found = _alike.unchanged(self._action, self._task_vars, hosts=workers)
         return dataclasses.replace(plan, survey=_decide.without_unchanged(plan.survey, found))
 
+    def differing(self, plan: _model.Plan) -> _model.Plan:
+        is_unchanged = functools.partial(_host_plans.is_unchanged, survey=plan.survey.number, phase=_journal.APPLY)
+        unchanged = {name for name in plan.survey.maybe_unchanged if is_unchanged(_ansible.raw_variables(self._hostvars, name))}
+        return dataclasses.replace(plan, survey=_decide.without_unchanged(plan.survey, unchanged))
+
     def programs(self, plan: _model.Plan) -> _model.Plan:
-        lacking = [name for name in plan.survey.to_compare if self._result(name, _host_plans.PROGRAMS)["plan"]]
+        hosts = _run_plan.remaining(plan.survey.to_compare, self._task_vars)
+        lacking = [name for name in hosts if self._result(name, _host_plans.PROGRAMS)["plan"]]
         return dataclasses.replace(plan, programs=_decide.programs(lacking, in_use=bool(plan.survey.other_version)))
 
     def changes(self, plan: _model.Plan) -> _model.Plan:
-        hosts_of = {
-            "etcd": {
-                _host_plans.ETCD: plan.cluster.etcd,
-                _host_plans.EVENTS: plan.survey.with_events,
-                _host_plans.OPTIONS: plan.survey.with_options,
-            },
-            "control_plane": {_host_plans.CONTROL_PLANE: plan.cluster.masters},
-            "nodes": {_host_plans.NODE: plan.survey.nodes_to_compare},
-            "reboot": {_host_plans.REBOOT: plan.cluster.hosts},
-        }
-        needed = {result: set(hosts) for subject in self._arguments["compared"] for result, hosts in hosts_of[subject].items()}
+        needed, earlier = self._comparisons(plan)
         plans, store_network = {}, []
         for name in _run_plan.remaining(plan.survey.to_compare, self._task_vars):
             variables = _ansible.raw_variables(self._hostvars, name)
-            results = {result: plain(_host_plans.result(name, variables, result)) for result, hosts in needed.items() if name in hosts}
+            results = {result: variables[result] for result in earlier if _host_plans.has_succeeded(variables.get(result))}
+            results |= {result: plain(_host_plans.result(name, variables, result)) for result, hosts in needed.items() if name in hosts}
             observation = _observation.of_host(variables, run=self._topology["run"])
             plans[name] = _host_plans.plan(results, observation, kinds=self._topology["hosts"][name]["kinds"])
             if _host_plans.ETCD in results and results[_host_plans.ETCD]["also"]["store_network"]:
                 store_network.append(name)
-        plans = _host_plans.with_drains(self._topology, self._hostvars, plans, drain=self._arguments["drain"])
+        plans = _host_plans.with_drains(
+            self._topology, self._hostvars, plans, drain=self._arguments["drain"] or plan.cluster.playbook.drains
+        )
         return self._with_changes(plan, _decide.changes(self._topology, plans, store_network=store_network))
+
+    def _comparisons(self, plan: _model.Plan) -> tuple[dict[str, set[str]], list[str]]:
+        """The hosts that need each result, and the results of earlier stages, which the playbook restore does not run again."""
+        if "reboot" in self._arguments["compared"]:
+            return {_host_plans.REBOOT: set(plan.cluster.hosts)}, []
+        view = {**_run_plan.as_data(plan), "run": {"failed": []}}
+        needed = {step.registers: set(_steps.hosts_of(step, view)) for step in _steps.table()[_steps.COMPARE]}
+        return needed, [step.registers for step in _steps.comparisons() if step.registers not in needed]
 
     def order(self, plan: _model.Plan) -> _model.Plan:
         joining = [name for name, host in plan.changes.hosts.items() if host.etcd == _rollout_plan.JOIN]
@@ -142,8 +158,7 @@ class Run:
         return _host_plans.result(host, _ansible.raw_variables(self._hostvars, host), name)
 
     def _with_changes(self, plan: _model.Plan, changes: _model.Changes) -> _model.Plan:
-        hosts = {**dict.fromkeys(_run_plan.remaining(plan.programs.hosts, self._task_vars), _rollout_plan.HostPlan()), **changes.hosts}
-        changes = dataclasses.replace(changes, hosts=hosts, verify=[] if self._check_mode else list(hosts))
+        changes = dataclasses.replace(changes, verify=[] if self._check_mode else list(changes.hosts))
         return dataclasses.replace(plan, changes=changes)
 
 
@@ -151,6 +166,7 @@ PARTS: Mapping[str, Callable[[Run, _model.Plan], _model.Plan]] = {
     "cluster": Run.cluster,
     "survey": Run.survey,
     "unchanged": Run.unchanged,
+    "differing": Run.differing,
     "programs": Run.programs,
     "changes": Run.changes,
     "order": Run.order,
@@ -162,7 +178,7 @@ PARTS: Mapping[str, Callable[[Run, _model.Plan], _model.Plan]] = {
 }
 
 
-class ActionModule(_decision.DecisionAction):
+class ActionModule(_base.LocalAction):
     """Return the plan with one more part. Print the order, once it is decided."""
 
     BYPASS_HOST_LOOP = True
@@ -185,9 +201,9 @@ class ActionModule(_decision.DecisionAction):
         "part": {"type": "str", "choices": list(PARTS), "required": True},
     }
 
-    def decide(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         part = arguments["part"]
-        plan = PARTS[part](Run(arguments, task_vars, action=self), _run_plan.current(task_vars))
+        plan = PARTS[part](Run(arguments, task_vars, action=self), _run_plan.current())
         if part == "survey" and (found := plan.survey.found_addresses):
             shown = ", ".join(f"{host} {address}" for host, address in [*found.items()][:10])
             self._display.display(
@@ -196,4 +212,4 @@ class ActionModule(_decision.DecisionAction):
         if part == "order":
             for line in _decide.order_lines(plan.order.steps):
                 self._display.display(line)
-        return {"run_plan": _run_plan.as_data(dataclasses.replace(plan, decided=[*plan.decided, part]))}
+        return {"run_plan": _run_plan.keep(dataclasses.replace(plan, decided=[*plan.decided, part]))}

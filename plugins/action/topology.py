@@ -14,11 +14,10 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import NOT_CONTACTED, SHOWN_PROBLEMS, Problem, merge, render
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _variables as _deprecated_variables
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks, _group_checks, _host_checks, _other_tools
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS
@@ -26,6 +25,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._top
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _run_lock
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _inventory_records, _memory, _scale_record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _remote_state
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model, _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import (
     _authority_check,
     _expressions,
@@ -40,6 +40,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _checkout
 
+_expressions.read_roles()
+
 ARGUMENT_SPEC: dict[str, Any] = {
     "abilities": {"type": "list", "elements": "str", "default": []},
     "addresses": {"type": "dict", "default": {}},
@@ -47,6 +49,11 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "installs": {"type": "bool", "default": False},
     "lock": {"type": "bool", "default": True},
     "needs_addresses": {"type": "bool", "default": False},
+    "playbook": {
+        "type": "dict",
+        "default": {},
+        "options": {field.name: {"type": field.type, "default": field.default} for field in dataclasses.fields(_model.Playbook)},
+    },
     "provisional": {"type": "bool", "default": False},
     "replaced": {"type": "dict", "default": {}},
     "run": {"type": "str", "default": ""},
@@ -71,37 +78,31 @@ def _is_second(variables: Iterable[Mapping[str, Any]], *, run: str) -> bool:
     return any(isinstance(topology, Mapping) and topology.get("run") != run for topology in topologies)
 
 
-class ActionModule(ActionBase):
-    """Check the inventory and all variables, and return the topology of the cluster."""
+class ActionModule(_base.LocalAction):
+    """Check the inventory and all variables, return the topology of the cluster, and begin the plan of the run."""
 
     BYPASS_HOST_LOOP = True
-    TRANSFERS_FILES = False
-    _requires_connection = False
-    _supports_check_mode = True
-    _supports_async = False
+    ARGUMENT_SPEC = ARGUMENT_SPEC
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        task_vars = task_vars or {}
-        result: dict[str, Any] = super().run(tmp, task_vars)
-        arguments = _arguments.validated(self, ARGUMENT_SPEC)
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         groups = {name: list(hosts) for name, hosts in task_vars["groups"].items()}
         hosts = sorted({host for name in GROUPS for host in groups.get(name, ())})
         refusal = functools.partial(_refusal, hosts=hosts, arguments=arguments)
         if too_many := _group_checks.size_problems(hosts):
-            return {**result, **refusal(too_many)}
+            return refusal(too_many)
         # First, because all other checks would read the facts in place of the variables.
         if shadowing := _shadowing_facts.problems(task_vars["hostvars"], dict.fromkeys([*hosts, "localhost"])):
-            return {**result, **refusal(shadowing)}
+            return refusal(shadowing)
         variables = {host: _ansible.raw_variables(task_vars["hostvars"], host) for host in hosts}
         if _is_second(variables.values(), run=arguments["run"]):
-            return {**result, "failed": True, "msg": SECOND_PLAYBOOK}
+            return {"failed": True, "msg": SECOND_PLAYBOOK}
         read, beside, found = self._read(groups, variables=variables, task_vars=task_vars, again=bool(arguments["run"]))
         folder, state_problems = _state_folder.of_state(read.settings, folder=beside)
         # Other problems would follow from these, and their remedies would be wrong.
         found = found or state_problems or _group_checks.several_clusters(read.inventory)
         remote, remote_warnings, found = ({}, [], found) if found else _remote_state.fetch(read, folder=folder)
         if found:
-            return {**result, **refusal(found)}
+            return refusal(found)
         settings = read.settings
         own_groups, found = _group_checks.without_foreign_leaving(groups, settings.values)
         inventory = dataclasses.replace(read.inventory, groups=own_groups)
@@ -137,8 +138,8 @@ class ActionModule(ActionBase):
         if not found:
             found += _pool_settings.problems(inventory, templar=self._templar, task_vars=task_vars, folder=beside, check=check)
         _deprecated_variables.warn(settings.given.values())
-        if warnings := [*remote_warnings, *read.warnings, *_flag_checks.warnings(inventory)]:
-            result["warnings"] = warnings[:SHOWN_PROBLEMS]
+        warnings = [*remote_warnings, *read.warnings, *_flag_checks.warnings(inventory)]
+        result = {"warnings": warnings[:SHOWN_PROBLEMS]} if warnings else {}
         if found:
             return {**result, **refusal(found)}
         if arguments["lock"] and folder and not self._task.check_mode:
@@ -153,9 +154,10 @@ class ActionModule(ActionBase):
             memory.keys = dataclasses.asdict(_checkout.keys(store)) if store else {}
         # Cached facts of earlier runs have another ID and are ignored.
         fact = topology(inventory, run=arguments["run"] or uuid.uuid4().hex, directory=folder, inventory_directory=beside, remote=remote)
+        _run_plan.keep(_decide.begin(fact, groups, _model.Playbook(**arguments["playbook"])))
         moved = {host: ["inventory_dir"] for host, own in variables.items() if own.get("inventory_dir") != beside}
         converted = {host: [*moved.get(host, ()), *read.converted.get(host, ())] for host in sorted({*moved, *read.converted})}
-        return {**result, "changed": False, "topology": fact, "converted": converted}
+        return {**result, "topology": fact, "converted": converted}
 
     def _read(
         self, groups: Mapping[str, list[str]], *, variables: Mapping[str, Mapping[str, Any]], task_vars: Mapping[str, Any], again: bool

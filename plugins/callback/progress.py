@@ -11,8 +11,8 @@ short_description: Print how far a run is, what takes long, and a summary
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - At the start of each play it prints the stage, the hosts and the time since the start. Plays without hosts print nothing. A play that
-    changes one host after the other prints a line for each of them.
+  - At the start of each play it prints the stage, the hosts and the time since the start. Plays without hosts print nothing. Each step
+    and each batch of a play prints a line too.
   - Ansible prints nothing about a task before it ends. Draining a node or adding an etcd member can take minutes. So the callback prints a
     line at each interval, with the name of the task and the hosts on which it still runs.
   - At the end it prints what has changed, or the first failure and what to do next.
@@ -37,6 +37,7 @@ import io
 import sys
 import threading
 import time
+from collections.abc import Mapping
 from typing import Any
 
 from ansible.plugins.callback import CallbackBase
@@ -67,7 +68,7 @@ class CallbackModule(CallbackBase):
         self._stages = {_ansible.identity(play): stage for play, stage in zip(plays, stages)}
         self._stage = _run_report.Stage(0, len(stages))
         self._began = time.monotonic()
-        self._play = ""
+        self._play, self._step = "", ""
         self._hosts_done = 0
         self._changes: list[_run_report.Change] = []
         self._failures: dict[str, _run_report.Failure] = {}
@@ -83,7 +84,7 @@ class CallbackModule(CallbackBase):
             return
         if _ansible.identity(play) != self._play:
             self._play, self._hosts_done = _ansible.identity(play), 0
-        self._stage = self._stages[_ansible.identity(play)]
+        self._stage, self._step = self._stages[_ansible.identity(play)], ""
         line = _run_report.describe_start(
             play.get_name().strip(),
             hosts=hosts,
@@ -94,6 +95,13 @@ class CallbackModule(CallbackBase):
         self._hosts_done += len(hosts)
         self._display.display(f"{self._stage} {line}", color=_ansible.setting("COLOR_HIGHLIGHT"))
 
+    def v2_playbook_on_task_start(self, task: Any, *_arguments: object, **_options: object) -> None:
+        step = _ansible.task_variable(task, "__cluster_step")
+        if isinstance(step, Mapping) and step["title"] != self._step:
+            self._step = str(step["title"])
+            line = _run_report.describe_step(self._step, seconds=time.monotonic() - self._began)
+            self._display.display(self._with_stage(line), color=_ansible.setting("COLOR_HIGHLIGHT"))
+
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
         started = _run_report.Started(task=task.name or task.get_name(), host=host.get_name(), at=time.monotonic())
         with self._known:
@@ -101,9 +109,12 @@ class CallbackModule(CallbackBase):
 
     def v2_runner_on_ok(self, result: Any) -> None:
         self._end(result)
-        if _ansible.task_of(result).action == "quorate.kubernetes.run_check":
+        # Ansible converts the values when they are read, which takes long for an observation.
+        action = _ansible.task_of(result).action
+        if action == "quorate.kubernetes.run_check":
             self._left_out = set(_ansible.values_of(result).get("left_out") or ())
-        self._next_step = _run_report.next_step(_ansible.task_of(result).action, _ansible.values_of(result)) or self._next_step
+        if action != "quorate.kubernetes.host_facts":
+            self._next_step = _run_report.next_step(action, _ansible.values_of(result)) or self._next_step
         if result.is_changed():
             self._changes += _run_report.changes(_ansible.host_of(result), result.task_name, _ansible.values_of(result))
 

@@ -14,7 +14,10 @@ description:
   - A part that is not decided has no hosts. An unknown field is an error, also in a syntax check.
   - The field C(left_out) has the workers that have failed so far, and that the run goes on without. No other list has them.
   - The field C(has_outdated_records) is true if the cluster had newer records than the topology was computed from.
-  - It is internal to the playbooks of the collection. C(plugins/plugin_utils/_run/_model.py) describes the fields.
+  - The field C(run.earlier_hosts) has the hosts that come before this one, where a step or a play takes one after the other.
+  - C(plugins/plugin_utils/_run/_model.py) describes the other fields.
+extends_documentation_fragment:
+  - quorate.kubernetes._internal.lookup
 options:
   _terms:
     description:
@@ -41,7 +44,6 @@ _raw:
   type: raw
 """
 
-from collections.abc import Mapping
 from typing import Any, Optional
 
 from ansible.errors import AnsibleLookupError
@@ -49,7 +51,7 @@ from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan, _steps
 
 FROM_THE_BEGINNING = (
     "Nothing was changed, because --start-at-task leaves out the tasks that check the cluster and plan the run. Run the playbook from its beginning: it "
@@ -66,12 +68,13 @@ class LookupModule(LookupBase):
             return [_run_plan.left_out(variables or {})]
         if terms == ["has_outdated_records"]:
             return [_memory.read().is_outdated]
-        value: Any = _run_plan.data(variables or {})
-        if not value["decided"] and _ansible.command_line().get("start_at_task"):
+        if terms == ["run.earlier_hosts"]:
+            return [_run_plan.earlier_hosts(variables or {})]
+        plan = _run_plan.view(variables or {})
+        if not plan["decided"] and _ansible.command_line().get("start_at_task"):
             raise AnsibleLookupError(FROM_THE_BEGINNING)
-        path = [*str(terms[0]).split("."), *map(str, terms[1:])]
-        for name in path:
-            if not isinstance(value, Mapping) or name not in value:
-                raise AnsibleLookupError(f"The plan of the run has no field {'.'.join(path)}.")
-            value = value[name]
+        try:
+            value = _steps.field(plan, *map(str, terms))
+        except _steps.PlanError as error:
+            raise AnsibleLookupError(str(error)) from None
         return [_run_plan.remaining(value, variables or {}) if isinstance(value, list) else value]

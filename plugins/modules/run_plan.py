@@ -11,7 +11,7 @@ short_description: Decide one part of the plan of a run
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Returns the plan of the run with one more part. The plays of the collection read their hosts and batches from it with
+  - Adds one more part to the plan of the run, and returns the plan. The plays of the collection read their hosts and batches from it with
     P(quorate.kubernetes.plan#lookup). No host is contacted.
   - Needs the facts C(cluster_topology) and C(host_observation), and the results of the tasks that have compared the hosts.
   - It fails if an observed host lacks such a result. That host may need changes, so it never counts as unchanged.
@@ -22,7 +22,7 @@ extends_documentation_fragment:
 options:
   compared:
     description:
-      - What the tasks before have compared on each host. For O(part=changes).
+      - For O(part=changes). With V(reboot) it plans reboots. Otherwise it needs the results of the stage C(compare), whatever the list has.
     type: list
     elements: str
     choices: [control_plane, etcd, nodes, reboot]
@@ -78,9 +78,10 @@ options:
     description:
       - The part to decide. V(cluster) begins a new plan. V(order) is printed too.
       - V(unchanged) compares the workers that are alike, and takes those without changes out of the plays that compare hosts.
+      - V(differing) does the same for the hosts in which M(quorate.kubernetes.compare_host) has found no difference.
       - V(preview_survey) and V(preview_changes) are V(unchanged) and V(changes) for the stage C(preview).
     type: str
-    choices: [cluster, survey, unchanged, programs, changes, order, healing, replacement, removal, preview_survey, preview_changes]
+    choices: [cluster, survey, unchanged, differing, programs, changes, order, healing, replacement, removal, preview_survey, preview_changes]
     required: true
 seealso:
   - module: quorate.kubernetes.run_check
@@ -90,9 +91,7 @@ EXAMPLES = r"""
 - name: Decide which hosts each play changes
   quorate.kubernetes.run_plan:
     part: changes
-    compared: [etcd, control_plane, nodes]
   run_once: true
-  register: decided
 """
 
 RETURN = r"""

@@ -57,6 +57,28 @@ options:
       - Whether to fail if the address of a master or of a member of etcd is not known yet.
     type: bool
     default: false
+  playbook:
+    description:
+      - What the playbook says about itself. The module begins the plan of the run with it.
+    type: dict
+    default: {}
+    suboptions:
+      name:
+        description: Its name in plan files. Without one it has no plan files.
+        type: str
+        default: ""
+      drains:
+        description: Whether C(upgrade_drain) decides which nodes are drained, and not C(workers_drain).
+        type: bool
+        default: false
+      leaves_out:
+        description: Whether it goes on without a few workers that fail.
+        type: bool
+        default: false
+      keeps_etcd:
+        description: Whether it leaves the members of etcd as they are.
+        type: bool
+        default: false
   provisional:
     description:
       - Whether the run reads the records of the cluster next. It then computes the topology again if O(needs_addresses) is not met.

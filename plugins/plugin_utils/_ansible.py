@@ -56,6 +56,11 @@ def play_names(action: Any) -> frozenset[str]:
     return frozenset(names)
 
 
+def task_variable(task: Any, name: str) -> Any:
+    """The value that an include has given a variable of a task, not evaluated. None if there is none."""
+    return task.get_include_params().get(name)
+
+
 def parsed_sources(hostvars: Any) -> list[str]:
     """The inventory files that Ansible has read to their end."""
     return [str(source) for source in hostvars._inventory._inventory.processed_sources if source]

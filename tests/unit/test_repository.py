@@ -66,7 +66,7 @@ def test_role_has_metadata_argument_specs_and_a_page(role: Path) -> None:
 
 @pytest.mark.parametrize("role", ROLES)
 def test_role_documents_exactly_its_defaults(role: Path) -> None:
-    defaults = load(role / "defaults/main.yml") or {}
+    defaults = {name: value for name, value in (load(role / "defaults/main.yml") or {}).items() if not name.startswith("__")}
     documented = options_of(role)
     optional = {name for name, option in documented.items() if not option.get("required")}
     assert sorted(defaults) == sorted(optional)
@@ -100,6 +100,8 @@ def test_each_use_of_a_role_names_an_entry_point(path: Path) -> None:
     uses = [entry[kind] for entry in dictionaries(load(path)) for kind in ROLE_USES if kind in entry]
     networks = _network.PLUGINS.keys() - {"none"}
     uses = [{**use, "name": use["name"].replace("{{ cluster_topology.network.plugin }}", one)} for use in uses for one in networks]
+    # test_steps.py has those of the table of steps.
+    uses = [use for use in uses if "__cluster_step" not in use["name"]]
     missing = [
         use for use in uses if not (ROOT / "roles" / use["name"].rpartition(".")[2] / f"tasks/{use.get('tasks_from')}.yml").is_file()
     ]
@@ -111,7 +113,7 @@ def test_each_use_of_a_role_names_an_entry_point(path: Path) -> None:
 def test_variables_start_with_the_name_of_their_role(role: Path) -> None:
     public = load(role / "defaults/main.yml") or {}
     internal = {name for path in (role / "vars").rglob("*.yml") for name in load(path) or {}}
-    assert [name for name in public if not name.startswith(f"{role.name}_")] == []
+    assert [name for name in public if not name.removeprefix("__").startswith(f"{role.name}_")] == []
     # A variable of vars/ without underscores is a constant that other roles may read.
     assert [name for name in internal if not name.startswith((f"__{role.name}_", f"{role.name}_"))] == []
 

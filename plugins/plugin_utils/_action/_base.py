@@ -76,7 +76,7 @@ class Action(ActionBase):
             module=module,
             name=str(self._task.name or module),
             phase=phase,
-            step=str(self._templar.template(step)) if step else "",
+            step=str(step["name"]) if step else "",
             is_check=bool(self._task.check_mode),
             is_local=not self._requires_connection,
             is_hook="__cluster_hook" in task_vars,

@@ -45,7 +45,7 @@ class Task:
         module: without the collection.
         name: the name of the task.
         phase: L(PREVIEW), L(APPLY) or L(VERIFY).
-        step: the variable C(__cluster_step).
+        step: the name of its step, if it has one.
         is_check: whether it runs in check mode.
         is_local: whether it contacts no host.
         is_hook: whether it is a task of the user.
@@ -137,8 +137,6 @@ class Notes:
 
 def phase_of(variables: Mapping[str, Any]) -> str:
     """The phase of a task."""
-    if variables.get("__cluster_previews"):
-        return PREVIEW
     if (phase := str(variables.get("__cluster_phase") or APPLY)) not in (PREVIEW, APPLY, VERIFY):
         raise ValueError(f"__cluster_phase is {phase}. It has to be {PREVIEW} or {VERIFY}, as plain text, or not set.")
     return phase

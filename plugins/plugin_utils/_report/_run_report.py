@@ -98,6 +98,11 @@ def describe_start(play: str, *, hosts: Collection[str], done: int, total: int, 
     return f"{play}{batch}: {show_hosts(hosts)} (after {duration(seconds)})"
 
 
+def describe_step(title: str, *, seconds: float) -> str:
+    """The line at the start of a step of a play."""
+    return f"  {title} (after {duration(seconds)})"
+
+
 def long_tasks(running: Iterable[Started], *, since: float, now: float, interval: float) -> list[str]:
     """Lines to print for the time between two moments. There is one for each task that has completed another interval, with all its hosts."""
     tasks: dict[str, list[Started]] = {}

@@ -13,7 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools_model
 
-# Stages in their order. One play changes the hosts of each stage.
+# Stages in their order. One step or play changes the hosts of each stage.
 JOIN_ETCD = "join_etcd"
 RESTART_ETCD = "restart_etcd"
 JOIN_EVENTS = "join_events"
@@ -105,6 +105,8 @@ class HostPlan:
         boot: ID of the boot that a planned reboot ends.
         rebooted: whether the host has rebooted in a run that has not finished it.
         events: like C(etcd), for the etcd for Events; or C(remove).
+        programs: whether it lacks programs.
+        certificates: whether its certificates or CA bundles change.
     """
 
     etcd: str = _plan.UNCHANGED
@@ -120,6 +122,8 @@ class HostPlan:
     rebooted: bool = False
     renumbers: str = ""
     events: str = _plan.UNCHANGED
+    programs: bool = False
+    certificates: bool = False
 
     @property
     def needs_order(self) -> bool:

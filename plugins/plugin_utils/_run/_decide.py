@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _po
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness, _network_findings, _upgrade
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan, RolloutStep
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _steps
 
 SHOWN_STEPS = 50
 ASKED_WORKERS = 3
@@ -29,15 +29,24 @@ Topology = Mapping[str, Any]
 Observation = Mapping[str, Any]
 
 
-def cluster(topology: Topology, groups: Mapping[str, Sequence[str]], *, leaves_out: bool = False) -> _model.Cluster:
+def begin(topology: Topology, groups: Mapping[str, Sequence[str]], playbook: _model.Playbook) -> _model.Plan:
+    """A new plan. What was decided for an earlier topology does not count any more."""
+    found, pipeline = cluster(topology, groups, playbook), topology["pipeline"]
+    has_plan_files = playbook.name and any(pipeline.values())
+    preview = _model.Preview(found, is_approved=bool(pipeline["approved"])) if has_plan_files else _model.Preview()
+    return _model.Plan(cluster=found, preview=preview, decided=["cluster"])
+
+
+def cluster(topology: Topology, groups: Mapping[str, Sequence[str]], playbook: _model.Playbook) -> _model.Cluster:
     needed = {*topology["masters"], *topology["etcd"], *topology["etcd_spares"]}
     only_workers = [name for name in topology["nodes"] if name not in needed]
     lock = list(dict.fromkeys([*topology["masters"], *topology["etcd"]]))
     return _model.Cluster(
+        playbook=playbook,
         only_workers=only_workers,
         lock=lock,
         witnesses=[*lock, *only_workers[:ASKED_WORKERS]],
-        may_leave_out=len(only_workers) // LEFT_OUT_SHARE if leaves_out else 0,
+        may_leave_out=len(only_workers) // LEFT_OUT_SHARE if playbook.leaves_out else 0,
         hosts=list(topology["in_use"]),
         with_remote=list(topology["in_use"]) if topology.get("remote") else [],
         etcd=list(topology["etcd"]),
@@ -51,6 +60,7 @@ def cluster(topology: Topology, groups: Mapping[str, Sequence[str]], *, leaves_o
         cloud_nodes=list(topology["nodes"]) if topology["has_cloud_provider"] else [],
         own_network_masters=list(topology["masters"]) if topology["network"]["is_own"] else [],
         own_network_nodes=list(topology["nodes"]) if topology["network"]["is_own"] else [],
+        has_network_in_etcd=topology["network"]["store"] == "etcd",
     )
 
 
@@ -94,6 +104,10 @@ def survey(topology: Topology, observations: Mapping[str, Observation], *, conne
     former_events = [] if events else [name for name in members if _rollout_plan.EVENTS in observations[name]["components"]]
     is_own = topology["network"]["is_own"]
     ready = {name: _readiness.condition(one.get("node") or {}, "Ready") for name, one in observations.items()} if is_own else {}
+    nodes = [name for name in topology["nodes"] if name in observations]
+    other_version = [name for name, one in observations.items() if runs_other_version(one, topology["versions"])]
+    prepare_system = [name for name, one in observations.items() if _needs_preparation(topology["hosts"][name], one)]
+    differing = {*other_version, *(name for name, one in observations.items() if not one["components"] or lacks_command(one))}
     return _model.Survey(
         abilities=_network_findings.common_abilities(topology, observations) if topology.get("is_new") else [],
         without_network=[name for name, one in ready.items() if _readiness.NO_NETWORK in (one.get("message") or "")],
@@ -101,12 +115,17 @@ def survey(topology: Topology, observations: Mapping[str, Observation], *, conne
         has_network=not is_own or not masters or any(one.get("status") == "True" for one in ready.values()),
         hosts=list(observations),
         to_compare=list(observations),
-        nodes_to_compare=[name for name in topology["nodes"] if name in observations],
+        nodes=list(dict.fromkeys([*masters, *nodes])),
+        members_to_compare=members,
+        masters_to_compare=masters,
+        nodes_to_compare=nodes,
+        maybe_unchanged=[name for name in observations if name not in differing],
+        absent_masters=[name for name in topology["masters"] if name not in observations],
         masters=[name for name in topology["masters"] if name in observations or name in connected],
         etcd=list(dict.fromkeys([*with_quorum, *topology["etcd"]])),
         with_quorum=with_quorum,
-        other_version=[name for name, one in observations.items() if runs_other_version(one, topology["versions"])],
-        prepare_system=[name for name, one in observations.items() if _needs_preparation(topology["hosts"][name], one)],
+        other_version=other_version,
+        prepare_system=prepare_system,
         with_options=[name for name in members if _has_options(topology, name, observations[name])],
         # An API server that the run does not restart would still need it.
         with_events=events or (former_events if masters == list(topology["masters"]) else []),
@@ -121,11 +140,10 @@ def survey(topology: Topology, observations: Mapping[str, Observation], *, conne
 
 
 def without_unchanged(found: _model.Survey, unchanged: Collection[str]) -> _model.Survey:
-    return dataclasses.replace(
-        found,
-        to_compare=[name for name in found.to_compare if name not in unchanged],
-        nodes_to_compare=[name for name in found.nodes_to_compare if name not in unchanged],
-    )
+    """The survey in which no comparison has these hosts."""
+    names = {"maybe_unchanged", *(step.field.removeprefix("survey.") for step in _steps.comparisons())}
+    fields: dict[str, Any] = {name: [host for host in getattr(found, name) if host not in unchanged] for name in names}
+    return dataclasses.replace(found, **fields)
 
 
 def _serves_api(observation: Observation) -> bool:

@@ -15,7 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import RESTART, UNCHANGED
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._node_plan import CORDONED_BY
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _decision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
@@ -28,6 +28,8 @@ CONTROL_PLANE = "masters_plan"
 NODE = "workers_plan"
 REBOOT = "reboot_plan"
 PROGRAMS = "__artifacts_result"
+COMPARISON = "__cluster_comparison"
+CERTIFICATES = "__pki_installed"
 
 
 def has_succeeded(found: Any) -> bool:
@@ -35,10 +37,16 @@ def has_succeeded(found: Any) -> bool:
     return isinstance(found, Mapping) and not (found.get("skipped") or found.get("failed") or found.get("unreachable"))
 
 
+def is_unchanged(variables: Mapping[str, Any], *, survey: int, phase: str) -> bool:
+    """Whether the module compare_host has found no difference on a host, in this phase and since this survey."""
+    found = variables.get(COMPARISON) or {}
+    return has_succeeded(found) and (found.get("differs"), found.get("survey"), found.get("phase")) == ("", survey, phase)
+
+
 def result(host: str, variables: Mapping[str, Any], name: str) -> Mapping[str, Any]:
     """A result that a host must have. Raises L(Refused) without it, because a host that was not compared may need changes."""
     if not has_succeeded(variables.get(name)):
-        raise _decision.Refused(
+        raise _base.Refused(
             f"The run stops, because it cannot plan the changes of {host}: the task that registers {name} has failed or has not run there. "
             "Correct the errors above, and run the playbook from its beginning."
         )
@@ -54,6 +62,8 @@ def plan(results: Mapping[str, Mapping[str, Any]], observation: Mapping[str, Any
     events = results.get(EVENTS, {}).get("action", UNCHANGED)
     network = [] if _component_table.OWN_NETWORK in kinds else _component_table.of_pod_network()
     return HostPlan(
+        programs=bool(results.get(PROGRAMS, {}).get("plan")),
+        certificates=bool(results.get(CERTIFICATES, {}).get("plan")),
         etcd=etcd.get("action", UNCHANGED),
         events=events if events == UNCHANGED or "etcd_events" in kinds else _rollout_plan.REMOVE,
         snapshot_timer=bool(etcd.get("differing_files")),

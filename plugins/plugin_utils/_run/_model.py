@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the plan of a run. Every play takes its hosts and batches from it, by the name of a field.
+"""Private to quorate.kubernetes: the plan of a run. Every play and step takes its hosts and batches from it, by the name of a field.
 
 The plan has one part for each thing that a run learns. One task decides each part. Until then the part has no hosts.
 """
@@ -19,9 +19,20 @@ Hosts = Sequence[str]
 
 
 @dataclasses.dataclass(frozen=True)
+class Playbook:
+    """What a playbook says about itself, in C(__cluster_playbook)."""
+
+    name: str = ""  # in its plan files; empty if it has none
+    drains: bool = False  # whether upgrade_drain decides about drains, and not workers_drain
+    leaves_out: bool = False  # whether it goes on without a few workers that fail
+    keeps_etcd: bool = False  # whether the members of etcd stay as they are
+
+
+@dataclasses.dataclass(frozen=True)
 class Cluster:
     """The hosts by their kind. They differ from the groups of the inventory if a spare has replaced a member, and while hosts are removed."""
 
+    playbook: Playbook = Playbook()
     hosts: Hosts = ()  # all but unused spares
     etcd: Hosts = ()
     masters: Hosts = ()
@@ -39,15 +50,23 @@ class Cluster:
     cloud_nodes: Hosts = ()  # likewise
     own_network_masters: Hosts = ()  # all masters, if the cluster has a CNI of the user
     own_network_nodes: Hosts = ()  # likewise
+    has_network_in_etcd: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
 class Survey:
     """What follows from the observations of the hosts."""
 
+    number: int = 0  # a rotation and a restore observe the hosts several times
     hosts: Hosts = ()  # observed
-    to_compare: Hosts = ()  # the observed ones, but for workers that are known to have no changes
+    absent: Hosts = ()  # in the limit of the run, but not observed
+    nodes: Hosts = ()  # observed, masters first
+    to_compare: Hosts = ()  # the observed ones, but for those that are known to have no changes
+    members_to_compare: Hosts = ()
+    masters_to_compare: Hosts = ()
     nodes_to_compare: Hosts = ()
+    maybe_unchanged: Hosts = ()  # those to compare whose observation alone shows no change
+    absent_masters: Hosts = ()  # not observed, also if the limit leaves them out
     masters: Hosts = ()  # reachable, also if the limit of the run leaves them out
     etcd: Hosts = ()  # all members, first those that answer through the quorum
     with_quorum: Hosts = ()
@@ -164,6 +183,7 @@ class Preview:
     cluster: Cluster = Cluster()
     survey: Survey = dataclasses.field(default_factory=Survey)
     changes: Changes = dataclasses.field(default_factory=Changes)
+    is_approved: bool = False  # whether the run has an approved plan
 
 
 @dataclasses.dataclass(frozen=True)
@@ -187,7 +207,7 @@ def parse(data: Mapping[str, Any]) -> Plan:
     order, preview = data["order"], data["preview"]
     stages = {name: Stage(**order[name]) for name, default in vars(Order()).items() if isinstance(default, Stage)}
     return Plan(
-        cluster=Cluster(**data["cluster"]),
+        cluster=_cluster(data["cluster"]),
         survey=Survey(**data["survey"]),
         programs=Programs(**data["programs"]),
         changes=_changes(data["changes"]),
@@ -195,9 +215,13 @@ def parse(data: Mapping[str, Any]) -> Plan:
         healing=Healing(**data["healing"]),
         replacement=Replacement(**data["replacement"]),
         removal=Removal(**data["removal"]),
-        preview=Preview(Cluster(**preview["cluster"]), Survey(**preview["survey"]), _changes(preview["changes"])),
+        preview=Preview(_cluster(preview["cluster"]), Survey(**preview["survey"]), _changes(preview["changes"]), preview["is_approved"]),
         decided=data["decided"],
     )
+
+
+def _cluster(data: Mapping[str, Any]) -> Cluster:
+    return Cluster(**{**data, "playbook": Playbook(**data["playbook"])})
 
 
 def _changes(data: Mapping[str, Any]) -> Changes:

@@ -11,8 +11,6 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components._pl
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
 
-INSTALL_PROGRAMS = "install the programs"
-
 
 def missing(planned: HostPlan, left: HostPlan) -> list[str]:
     """The planned steps in words that are still to do. C(left) is the plan of the same host from its observation at the end of the run."""
@@ -20,6 +18,8 @@ def missing(planned: HostPlan, left: HostPlan) -> list[str]:
     # A node that the run drained has to be uncordoned too.
     uncordons = planned.cordoned or planned.drain or planned.replaces_runtime
     steps = {
+        "install the programs": planned.programs and left.programs,
+        "install the certificates": planned.certificates and left.certificates,
         f"{planned.etcd} etcd": UNCHANGED not in (planned.etcd, left.etcd),
         f"{planned.events} etcd-events": UNCHANGED not in (planned.events, left.events),
         "change the snapshot timer": planned.snapshot_timer and left.snapshot_timer,

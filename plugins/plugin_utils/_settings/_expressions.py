@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import functools
 from collections.abc import Iterable, Mapping
@@ -21,6 +22,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._temp
 
 # Each version of Ansible has another kind of value for omit. This one is the same in all.
 OMIT = "__quorate_omit__"
+
+DEFAULTS, INTERNAL = "defaults/main.yml", "vars/**/*.yml"
 
 STATE_DIRECTORY = "((cluster_state_directory | ansible.builtin.expanduser) if cluster_state_directory else inventory_dir)"
 
@@ -48,16 +51,29 @@ def known() -> _variables.Declared:
 
 
 @functools.cache
+def _loaded(pattern: str) -> dict[str, dict[str, Any]]:
+    """The variables in some files of each role."""
+    return {
+        role.name: {name: value for path in sorted(role.glob(pattern)) for name, value in (_load(path) or {}).items()}
+        for role in ROLES.iterdir()
+    }
+
+
+@functools.cache
 def role_defaults() -> dict[str, Any]:
     """The defaults of all roles. A specification lacks most of those that are expressions."""
-    return {name: value for path in ROLES.glob("*/defaults/main.yml") for name, value in (_load(path) or {}).items()}
+    return {name: value for own in _loaded(DEFAULTS).values() for name, value in own.items()}
+
+
+@functools.cache
+def of_role(role: str) -> dict[str, Any]:
+    """The defaults of a role, and the internal variables that they are computed from, as Ansible would load them."""
+    return {name: _trusted(value) for name, value in {**_loaded(INTERNAL)[role], **_loaded(DEFAULTS)[role]}.items()}
 
 
 @functools.cache
 def _of_roles() -> dict[str, Any]:
-    """The defaults, and the internal variables that they are computed from, as Ansible would load them."""
-    internal = {name: value for path in ROLES.glob("*/vars/**/*.yml") for name, value in (_load(path) or {}).items()}
-    return {name: _trusted(value) for name, value in {**internal, **role_defaults()}.items()}
+    return {name: value for role in _loaded(DEFAULTS) for name, value in of_role(role).items()}
 
 
 def internal_names() -> frozenset[str]:
@@ -65,10 +81,21 @@ def internal_names() -> frozenset[str]:
     return frozenset(_of_roles()).difference(role_defaults())
 
 
+def read_roles() -> None:
+    """For the top of an action plugin. Ansible imports it before it forks, so the roles are then read once, and not in each task."""
+    known()
+    _of_roles()
+
+
+def tasks(path: str) -> list[dict[str, Any]]:
+    """The tasks of a file below the folder roles, not yet evaluated."""
+    return list(_trusted(_load(ROLES / path)))
+
+
 def task_arguments(path: str, module: str) -> dict[str, Any]:
-    """The arguments of a module of the collection in a tasks file below the folder roles, not yet evaluated."""
+    """The arguments of a module of the collection in such a file."""
     name = f"quorate.kubernetes.{module}"
-    return dict(_trusted(next(task[name] for task in _load(ROLES / path) if name in task)))
+    return dict(next(task[name] for task in tasks(path) if name in task))
 
 
 def _trusted(value: Any) -> Any:
@@ -122,6 +149,16 @@ class Evaluator:
     def given(self) -> Mapping[str, Any]:
         """The variables that are not empty."""
         return self._own
+
+    def settle(self, names: Iterable[str]) -> None:
+        """Replace these variables by their values, one after the other. Ansible evaluates a variable again at each use.
+
+        One that fails stays as it is, because nothing may use it. So does one whose value looks like an expression.
+        """
+        for name in names:
+            with contextlib.suppress(ExpressionError):
+                if is_plain(value := self._render(self._without_defaults, self._own[name])):
+                    self._own[name] = value
 
     def as_in_roles(self, converted: Iterable[str]) -> dict[str, Any]:
         """All variables that a task of the roles would have, with these converted as by L(for_roles)."""

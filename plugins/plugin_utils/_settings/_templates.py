@@ -52,16 +52,13 @@ class Templates:
     def __init__(self, action: ActionBase, task_vars: dict[str, Any]) -> None:
         self._action = action
         self._variables = task_vars
+        self._templars: dict[str, Any] = {}
 
     def text(self, name: str) -> str:
         """Render a template with the variables of the task."""
         path = self._path(name)
-        known = self._variables.get("ansible_search_path") or []
-        # A template can also include another one as ROLE/templates/NAME, or by its absolute path.
-        folders = [os.path.dirname(path), *(place for folder in known for place in (os.path.join(folder, "templates"), folder))]
-        folders += [str(ROLES), "/"]
-        variables = {**_about(name, path), **self._variables}
-        templar = _ansible.templar_with(self._action._templar, searchpath=folders, available_variables=variables)
+        templar = self._templar(os.path.dirname(path))
+        templar.available_variables = {**_about(name, path), **self._variables}
         content = Path(self._action._loader.get_real_file(path)).read_text(encoding="utf-8")
         if PRIVATE_KEY in content:
             raise AnsibleActionFail(
@@ -83,6 +80,15 @@ class Templates:
     def is_own(self, name: str) -> bool:
         """Whether this is a template of the collection."""
         return Path(self._path(name)).resolve().is_relative_to(ROLES.resolve())
+
+    def _templar(self, folder: str) -> Any:
+        """Each new one would look for its filters again."""
+        if folder not in self._templars:
+            known = self._variables.get("ansible_search_path") or []
+            # A template can also include another one as ROLE/templates/NAME, or by its absolute path.
+            folders = [folder, *(place for one in known for place in (os.path.join(one, "templates"), one)), str(ROLES), "/"]
+            self._templars[folder] = _ansible.templar_with(self._action._templar, searchpath=folders)
+        return self._templars[folder]
 
     def _path(self, name: str) -> str:
         try:

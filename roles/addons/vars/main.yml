@@ -3,7 +3,11 @@ __addons_image_source: >-
   {{ artifacts_images | default('archives' if artifacts_source | default('official') == 'directory' else 'registry') }}
 
 # The nodes of this run, with the labels that a kubelet may not set itself, such as node-role.kubernetes.io/control-plane.
-__addons_nodes: "{{ ansible_play_hosts | map('extract', cluster_topology.hosts) | map('quorate.kubernetes.node_object') }}"
+__addons_nodes: "{{ __addons_hosts | map('extract', cluster_topology.hosts) | map('quorate.kubernetes.node_object') }}"
+__addons_hosts: "{{ lookup('quorate.kubernetes.plan', 'run.nodes') if __cluster_step is defined else ansible_play_hosts }}"
+
+# With a CNI of the user, await_network.yml waits.
+__addons_waits: "{{ not cluster_topology.network.is_own }}"
 
 # The hosts whose nodes have not become ready, and whether the run may go on without them.
 __addons_late: "{{ cluster_topology.hosts | dict2items | selectattr('value.name', 'in', __addons_ready.not_ready) | map(attribute='key') }}"

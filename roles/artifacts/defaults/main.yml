@@ -32,3 +32,6 @@ artifacts_state: present
 
 # Deprecated. If the list is not empty, the role installs nothing and fails with these sentences.
 artifacts_refusals: []
+
+# No settings: the playbooks of the collection pass these parameters to the role.
+__artifacts_group: host_lacks_artifacts  # for the hosts that lack programs

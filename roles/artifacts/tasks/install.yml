@@ -1,5 +1,5 @@
 ---
-- name: "Install what the host lacks: {{ artifacts_state }}"
+- name: "Programs that the host lacks: {{ 'install' if artifacts_state == 'present' else 'fetch' }}"
   quorate.kubernetes.artifacts:
     packages: "{{ artifacts_extra | quorate.kubernetes.as_mapping | quorate.kubernetes.artifact_packages }}"
     kinds: "{{ cluster_topology.hosts[inventory_hostname].kinds }}"
@@ -16,7 +16,7 @@
     accept_unpinned: "{{ artifacts_accept_unpinned | quorate.kubernetes.as_list }}"
     refusals: "{{ artifacts_refusals | quorate.kubernetes.as_list | default(omit, true) }}"
     state: "{{ artifacts_state }}"
-    group: "{{ __artifacts_group | default('host_lacks_artifacts') if artifacts_state == 'fetched' else '' }}"
+    group: "{{ __artifacts_group if artifacts_state == 'fetched' else '' }}"
   register: __artifacts_result
   # Joining a group is no change.
   changed_when: artifacts_state == 'present' and __artifacts_result is changed

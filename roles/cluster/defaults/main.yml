@@ -125,3 +125,23 @@ cluster_foreign_groups: []
 # Patterns of variables that look like settings of the cluster, but belong to other roles. Yours are added to the default.
 cluster_foreign_variables:
   - node_exporter_*
+
+# No settings: the playbooks of the collection pass these parameters to the role.
+__cluster_playbook: {}  # what the playbook says about itself, see the module topology
+__cluster_installs: false  # whether the playbook installs programs. Others do not need their folder
+__cluster_lock: true  # false: other runs may work on the cluster meanwhile
+__cluster_needs: ""  # the kind of host that a playbook works on, if it has no plan that is verified
+__cluster_observes: ""  # the stage observe sets the kind of host that it needs
+__cluster_observes_reboots: false
+__cluster_restores: false
+__cluster_purpose: "{{ 'restore' if __cluster_restores else 'change' if __cluster_lock else 'use' }}"  # for the witness
+__cluster_needs_all_nodes: false  # whether the witness refuses an inventory that lacks a node
+__cluster_asks_again: false  # whether the witness forgets earlier answers
+__cluster_leaving: []  # hosts that the playbook removes
+__cluster_expelled: []  # those of them that are compromised
+__cluster_replaced: {}  # members that the playbook replaces, each with its spare
+__cluster_updates_records: false  # whether the topology is computed again if the records were outdated
+__cluster_run: ""  # the token of the run, if it has a topology already
+__cluster_addresses: {}  # found on the hosts
+__cluster_abilities: []  # of the kernels of a new cluster
+__cluster_digests: {}  # of the facts before a hook

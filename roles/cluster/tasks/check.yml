@@ -1,19 +1,17 @@
 ---
 - name: Check the inventory and all variables
   quorate.kubernetes.topology:
-    # Playbooks that install programs set it. Others do not need the folder of the programs.
-    installs: "{{ __cluster_installs | default(false) }}"
-    # The playbook remove sets it for compromised hosts.
-    expelled: "{{ __cluster_expelled | default([]) }}"
+    installs: "{{ __cluster_installs }}"
+    expelled: "{{ __cluster_expelled }}"
     # The stage observe finds the addresses that the inventory lacks. Playbooks without it need them now.
-    addresses: "{{ __cluster_addresses | default({}) }}"
-    abilities: "{{ __cluster_abilities | default([]) }}"
-    needs_addresses: "{{ __cluster_needs is defined and __cluster_observes is not defined }}"
-    provisional: "{{ __cluster_updates_records | default(false) }}"
-    # The playbook heal sets these. It takes the lock later, and then computes the topology again.
-    lock: "{{ __cluster_lock | default(true) }}"
-    replaced: "{{ __cluster_replaced | default({}) }}"
-    run: "{{ __cluster_run | default('') }}"
+    addresses: "{{ __cluster_addresses }}"
+    abilities: "{{ __cluster_abilities }}"
+    needs_addresses: "{{ __cluster_needs != '' and __cluster_observes == '' }}"
+    provisional: "{{ __cluster_updates_records }}"
+    lock: "{{ __cluster_lock }}"
+    replaced: "{{ __cluster_replaced }}"
+    run: "{{ __cluster_run }}"
+    playbook: "{{ __cluster_playbook }}"
   # One topology for all hosts.
   run_once: true
   register: __cluster_checked
@@ -35,16 +33,10 @@
     # Ansible evaluates these keywords also if a condition skips the playbook.
     __cluster_converted: "{{ __cluster_checked.converted | default({}) }}"
 
-- name: Begin the plan of the run with the hosts of each kind
-  ansible.builtin.import_tasks: decide.yml
-  vars:
-    __cluster_part: cluster
-
 - name: Check that no tag and no limit leaves out the run
   quorate.kubernetes.run_check:
     state: begun
-    # Playbooks that work on one kind of host set the first. The stage observe sets the second.
-    needs: "{{ __cluster_needs | default(__cluster_observes) | default(omit) }}"
+    needs: "{{ __cluster_needs or __cluster_observes or omit }}"
   # One answer for all hosts.
   run_once: true
   tags: [always]

@@ -1,7 +1,7 @@
 ---
 - name: Look for facts that shadow variables
   quorate.kubernetes.fact_check:
-    digests: "{{ __cluster_digests | default({}) }}"
+    digests: "{{ __cluster_digests }}"
   # It reads all hosts.
   run_once: true
   register: __cluster_facts

@@ -4,9 +4,9 @@
 
 - name: Take the lock of the cluster, if the run needs it, and read the records
   quorate.kubernetes.cluster_lock:
-    state: "{{ 'claimed' if __cluster_lock | default(true) else 'read' }}"
+    state: "{{ 'claimed' if __cluster_lock else 'read' }}"
     host: "{{ __cluster_lock_host }}"
-    update: "{{ __cluster_updates_records | default(false) }}"
+    update: "{{ __cluster_updates_records }}"
   delegate_to: "{{ __cluster_lock_host }}"  # also if the limit leaves it out
   loop: "{{ lookup('quorate.kubernetes.plan', 'cluster.lock') }}"
   loop_control:

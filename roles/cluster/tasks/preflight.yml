@@ -12,7 +12,7 @@
       quorate.kubernetes.preflight:
         minor: "{{ upgrade_minor | default(false) }}"
         # The playbook restore sets it.
-        restores: "{{ __cluster_restores | default(false) }}"
+        restores: "{{ __cluster_restores }}"
         flannel_network: "{{ flannel_configuration if 'node' in cluster_topology.hosts[inventory_hostname].kinds else {} }}"
   # So that one run reports all errors. Without errors, a later task looks for missing programs and downloads them.
   rescue:

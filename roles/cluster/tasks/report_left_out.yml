@@ -1,4 +1,4 @@
 ---
 - name: Report why the worker was left out
   quorate.kubernetes.left_out:
-    reason: "{{ __addons_ready.not_ready[cluster_topology.hosts[inventory_hostname].name] | default(__cluster_failure) }}"
+    reason: "{{ __addons_reason if __addons_reason is defined else __cluster_failure }}"

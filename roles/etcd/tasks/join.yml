@@ -13,7 +13,7 @@
     # A dead member that an interrupted replacement has not removed yet.
     replaces: "{{ cluster_topology.etcd_replaced | reject('in', cluster_topology.etcd) | list }}"
     # The playbook heal sets __etcd_heals. A missing record must not keep it from replacing a dead member.
-    spares: "{{ [] if __etcd_heals | default(false) else cluster_topology.etcd_spares }}"
+    spares: "{{ [] if __etcd_heals else cluster_topology.etcd_spares }}"
     assume_healthy: "{{ __etcd_previewed }}"
     state: learner
   register: etcd_joining

@@ -7,7 +7,7 @@
       - "{{ __etcd_self.peer_url }}"
     initial_cluster: "{{ cluster_topology.etcd_initial_cluster }}"
     token: "{{ __etcd_token }}"
-    minimum_revision: "{{ __etcd_minimum_revision | default(0) }}"
+    minimum_revision: "{{ __etcd_minimum_revision }}"
     data_directory: "{{ etcd_data_directory }}"
     state: restored
   register: etcd_restored

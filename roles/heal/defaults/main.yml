@@ -26,3 +26,6 @@ heal_watcher_unit: quorate-watch
 
 # User that runs the watcher, with access to the SSH keys and the inventory. By default the user who installs it.
 heal_watcher_user: "{{ lookup('ansible.builtin.env', 'USER', default='root') or 'root' }}"
+
+# No settings: the playbooks of the collection pass these parameters to the role.
+__heal_has_called_hook: false

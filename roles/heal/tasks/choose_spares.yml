@@ -18,12 +18,11 @@
     __cluster_run: "{{ cluster_topology.run }}"
 
 - name: Decide which spares join, and which API servers get their addresses
-  ansible.builtin.import_role:
-    name: quorate.kubernetes.cluster
-    tasks_from: decide
-  vars:
-    __cluster_part: replacement
-    __cluster_healing:
+  quorate.kubernetes.run_plan:
+    part: replacement
+    healing:
       # A promoted spare goes through the steps of joining again, which skip what is done.
       voters: "{{ __heal_decided.voters | reject('in', __heal_decided.promoted) | list }}"
       resumes: "{{ heal_spares.resumes }}"
+  # One plan for all hosts.
+  run_once: true

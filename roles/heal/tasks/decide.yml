@@ -10,7 +10,7 @@
     after: "{{ heal_after if __heal_patient else 0 }}"
     cooldown: "{{ heal_cooldown if __heal_patient else 0 }}"
     per_day: "{{ heal_per_day if __heal_patient else 0 }}"
-    has_hook: "{{ 'new_spare' in cluster_topology.hooks and not __heal_has_called_hook | default(false) }}"
+    has_hook: "{{ 'new_spare' in cluster_topology.hooks and not __heal_has_called_hook }}"
     remember: "{{ __heal_patient }}"
   # One decision for all hosts.
   run_once: true

@@ -7,10 +7,11 @@
 - name: Run the hook before_host
   ansible.builtin.include_role:
     name: quorate.kubernetes.cluster
-    tasks_from: hook
+    tasks_from: run_hook
   vars:
     __cluster_hook: before_host
     hook_step: restart_api_servers
+  when: "'before_host' in cluster_topology.hooks"
 
 # If the etcd for Events is given up because it has lost its quorum, no API server is ready. The restart of one that is not makes nothing worse.
 - name: Ask whether this API server is ready
@@ -34,7 +35,8 @@
 - name: Run the hook after_host
   ansible.builtin.include_role:
     name: quorate.kubernetes.cluster
-    tasks_from: hook
+    tasks_from: run_hook
   vars:
     __cluster_hook: after_host
     hook_step: restart_api_servers
+  when: "'after_host' in cluster_topology.hooks"

@@ -7,7 +7,7 @@
       state: present
       update_cache: true
   # In check mode, apt fails on hosts without python3-apt or without package lists.
-  when: __node_lacks.packages | length > 0 and not ansible_check_mode
+  when: __node_lacks.packages | length > 0 and not __node_only_compares
 
 - name: Accept connections from hosts and pods
   # Ansible has no module for firewalls. These commands keep all other rules.
@@ -19,12 +19,15 @@
   loop_control:
     label: "{{ item | join(' ') }}"
   # In check mode, the last task lists them.
-  when: not ansible_check_mode
+  when: not __node_only_compares
   changed_when: true # it runs only if a network is missing
 
-- name: List what would be prepared
-  ansible.builtin.debug:
-    msg: "{{ __node_lacks.plan }}"
-  changed_when: true # a real run changes the host
+- name: Note what the operating system lacks
+  quorate.kubernetes.plan_note:
+    kind: system
+    name: packages and firewall
+    action: prepare
+    content: ["{{ __node_lacks.packages }}", "{{ __node_lacks.commands }}"]
+    details: "{{ __node_lacks.plan }}"
   # A real run does it instead.
-  when: __node_lacks.plan | length > 0 and ansible_check_mode
+  when: __node_lacks.plan | length > 0 and __node_only_compares

@@ -57,3 +57,5 @@ __node_journald_file:
   path: /etc/systemd/journald.conf.d/90-kubernetes.conf
   content: "[Journal]\n{{ node_journald_config | quorate.kubernetes.as_mapping | dictsort | map('join', '=') | join('\n') }}\n"
   restart: false
+
+__node_only_compares: "{{ ansible_check_mode or __cluster_phase is defined }}"

@@ -77,3 +77,9 @@ pki_backup_timer_template: backup.timer.j2
 
 # Whether a timer is installed only after a trial as its user and with its environment has found the secrets, the remote and a master.
 pki_timer_check: true
+
+# No settings: the playbooks of the collection pass these parameters to the role.
+__pki_confirmed_only: false  # whether only keys that masters have confirmed are archived
+__pki_remote_required: all  # what has to reach the remote: all, pki or none
+__pki_renew_only: false  # whether certificates keep their names
+__pki_restores: false

@@ -8,6 +8,7 @@
     # Hosts that may have certificates of these CAs. Unused spares have none.
     hosts: "{{ cluster_topology.in_use }}"
     kubeconfig: "{{ pki_admin_kubeconfig or omit }}"
-    # The playbook restore sets it.
-    restores: "{{ __cluster_restores | default(false) }}"
+    restores: "{{ __pki_restores }}"
     allow_workspace: "{{ pki_allow_workspace }}"
+  # They are files of the control node. All hosts of the play get the fact.
+  run_once: true

@@ -6,7 +6,8 @@
     retired: "{{ __pki_paths }}"
     pki_directory: "{{ pki_directory }}"
     passphrase: "{{ pki_passphrase }}"
-    renew: "{{ __pki_renew }}"
-    # The playbook renew_certificates sets it.
-    renew_only: "{{ __pki_renew_only | default(false) }}"
-    renew_before_days: "{{ pki_renew_before_days }}"
+    # The last check of a run asks only whether the host has them. A renewal would be due again at once.
+    renew: "{{ [] if __cluster_phase is defined and __cluster_phase == 'verify' else __pki_renew }}"
+    renew_only: "{{ __pki_renew_only }}"
+    renew_before_days: "{{ 0 if __cluster_phase is defined and __cluster_phase == 'verify' else pki_renew_before_days }}"
+  register: __pki_installed

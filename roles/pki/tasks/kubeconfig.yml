@@ -11,8 +11,7 @@
     cluster_name: "{{ cluster_topology.name }}"
     days: "{{ pki_certificate_days }}"
     renew_before_days: "{{ pki_renew_before_days }}"
-    # The playbook renew_certificates sets it.
-    renew_only: "{{ __pki_renew_only | default(false) }}"
+    renew_only: "{{ __pki_renew_only }}"
     pki_directory: "{{ pki_directory }}"
     passphrase: "{{ pki_passphrase }}"
   loop: "{{ __pki_kubeconfigs | selectattr('path') }}"

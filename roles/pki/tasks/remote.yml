@@ -5,6 +5,6 @@
     passphrase: "{{ pki_archive_passphrase }}"
     pki_passphrase: "{{ pki_passphrase }}"
     settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"
-    required: "{{ __pki_remote_required | default('all') }}"
+    required: "{{ __pki_remote_required }}"
   # They are files of the control node.
   run_once: true

@@ -27,3 +27,7 @@ pools_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/
 
 # Passphrase of the keys there. By default that of the role pki.
 pools_pki_passphrase: "{{ pki_passphrase | default('') }}"
+
+# No settings: the playbooks of the collection pass these parameters to the role.
+__pools_hosts_have_left: false  # whether the names and addresses of leaving hosts are free
+__pools_publishes_only: false  # whether nodes keep their revision

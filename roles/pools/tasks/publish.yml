@@ -16,6 +16,5 @@
     certificate_days: "{{ pools_certificate_days }}"
     forget_after: "{{ pools_forget_after }}"
     flannel_prefix: "{{ __pools_flannel_prefix }}"
-    # The playbook remove sets it at its end.
-    hosts_have_left: "{{ __pools_hosts_have_left | default(false) }}"
+    hosts_have_left: "{{ __pools_hosts_have_left }}"
   register: __pools_published

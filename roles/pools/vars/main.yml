@@ -16,10 +16,11 @@ __pools_plan: >-
 __pools_staying: "{{ __pools_read.nodes | rejectattr('name', 'in', remove_plan.deleted | default([]) | map(attribute='name') | list) | list }}"
 __pools_revisions: "{{ __pools_published.revisions | default({}) }}"
 
-__pools_drains: "{{ (upgrade_drain | default(true) if __plan_drains | default(false) else workers_drain | default(false)) | bool }}"
+__pools_drains: >-
+  {{ (upgrade_drain | default(true) if lookup('quorate.kubernetes.plan', 'cluster.playbook.drains') else workers_drain | default(false)) | bool }}
 
 # A node that misses a stage of a rotation is cut off. So a rotation ignores a limit, and waits for nodes that are not ready.
 __pools_rotates: "{{ __rotate_stage is defined }}"
 __pools_waits_for_all: "{{ __pools_rotates and not rotate_ignore_outdated_clients | default(false) | bool }}"
-__pools_releases: "{{ (__pools_rotates or ansible_limit is not defined) and not __pools_publishes_only | default(false) and not __pools_are_cut_off }}"
+__pools_releases: "{{ (__pools_rotates or ansible_limit is not defined) and not __pools_publishes_only and not __pools_are_cut_off }}"
 __pools_are_cut_off: "{{ 'kubernetes' in rotate_before.expired | default([]) }}"

@@ -2,7 +2,7 @@
 - name: "Handle the plan files: {{ __upgrade_plan_state }}"
   quorate.kubernetes.plan_file:
     state: "{{ __upgrade_plan_state }}"
-    playbook: "{{ __plan_playbook }}"
+    playbook: "{{ lookup('quorate.kubernetes.plan', 'cluster.playbook.name') }}"
     pki_directory: "{{ upgrade_pki_directory }}"
     pki_passphrase: "{{ upgrade_pki_passphrase }}"
   # One plan for all hosts.

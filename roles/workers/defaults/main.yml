@@ -34,3 +34,6 @@ workers_batch: 1
 # Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
 workers_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 workers_pki_passphrase: "{{ pki_passphrase | default('') }}"
+
+# No settings: the playbooks of the collection pass these parameters to the role.
+__workers_reboots: false

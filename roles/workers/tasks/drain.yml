@@ -2,10 +2,10 @@
 - name: Run the hook before_drain
   ansible.builtin.include_role:
     name: quorate.kubernetes.cluster
-    tasks_from: hook
+    tasks_from: run_hook
   vars:
     __cluster_hook: before_drain
-  when: __workers_step.drained
+  when: __workers_step.drained and 'before_drain' in cluster_topology.hooks
 
 - name: Drain the node
   quorate.kubernetes.node:
@@ -26,7 +26,7 @@
 - name: Run the hook after_drain
   ansible.builtin.include_role:
     name: quorate.kubernetes.cluster
-    tasks_from: hook
+    tasks_from: run_hook
   vars:
     __cluster_hook: after_drain
-  when: __workers_step.drained
+  when: __workers_step.drained and 'after_drain' in cluster_topology.hooks

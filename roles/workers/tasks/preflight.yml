@@ -7,3 +7,4 @@
     certificate: /etc/kubernetes/kubelet/client.crt
     key: /etc/kubernetes/kubelet/client.key
   when: __workers_unobserved_masters | length > 0
+  any_errors_fatal: true

@@ -9,11 +9,11 @@
     state: uncordoned
     # A node that had no CNI before would not become ready. The stage finish may bring it.
     wait_ready: "{{ [] if inventory_hostname in lookup('quorate.kubernetes.plan', 'survey.without_network') else [__workers_self.name] }}"
-    wait_version: "{{ '' if __workers_reboots | default(false) else cluster_topology.versions.kubernetes }}"
+    wait_version: "{{ '' if __workers_reboots else cluster_topology.versions.kubernetes }}"
     # Ignore the status from before the restart of kubelet.
     wait_since: "{{ __workers_restarted }}"
     wait_pods: "{{ workers_drained.daemonset_pods | default([]) }}"
-    wait_pods_since: "{{ __workers_restarted if __workers_reboots | default(false) else 0 }}"
+    wait_pods_since: "{{ __workers_restarted if __workers_reboots else 0 }}"
     wait_timeout: "{{ workers_ready_timeout }}"
   # The certificate of this task may change every node, so no worker gets it.
   delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(lookup('quorate.kubernetes.plan', 'survey.masters')) }}"

@@ -81,7 +81,7 @@ def test_second_cluster_is_refused_and_the_first_one_can_move(folder: Path, tmp_
         assert "belong to the cluster kubernetes" in output
         assert "198.51.100" not in (second.parent / "admin.kubeconfig").read_text(encoding="utf-8")
     for inventory, restores in ((folder / "hosts.yml", False), (tmp_path / "copy/hosts.yml", True)):
-        code, output = run(inventory, {**AUTHORITIES, "vars": {"__cluster_restores": restores}}, network="198.51.100")
+        code, output = run(inventory, {**AUTHORITIES, "vars": {"__pki_restores": restores}}, network="198.51.100")
         assert code == 0, output
 
 

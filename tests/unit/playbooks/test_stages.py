@@ -1,4 +1,4 @@
-"""The stages etcd and control_plane, also with a lost connection, drained nodes, and a stage of a rotation. Fake actions replace the connections to hosts."""
+"""The stage control_plane, also with a lost connection, drained nodes, and a stage of a rotation. Fake actions replace the connections to hosts."""
 
 from __future__ import annotations
 
@@ -21,9 +21,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _de
 ROOT = Path(__file__).resolve().parents[3]
 HOSTS = ("m1", "m2", "m3")
 CONTROL_PLANE = dict.fromkeys(("kube-apiserver", "kube-controller-manager", "kube-scheduler"), "restart")
-RESTART_ALL = _rollout_plan.steps(
-    dict.fromkeys(HOSTS, _rollout_plan.HostPlan(etcd="restart", control_plane=CONTROL_PLANE)), _rollout_plan.Cluster(masters=HOSTS)
-)
 
 # Replaces the actions that contact a host. It records each call, and raises a connection error in one of them.
 FAKE_ACTION = """
@@ -51,6 +48,17 @@ class ActionModule(_host_action.HostAction, Connection):
 
     def perform(self, task_vars):
         return self._execute_module(task_vars=task_vars)
+"""
+KEEPS_THE_PLAN = """
+from ansible.plugins.action import ActionBase
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
+
+
+class ActionModule(ActionBase):
+    def run(self, tmp=None, task_vars=None):
+        _run_plan.keep(_model.parse(plain(task_vars["plan"])))
+        return {}
 """
 REPLACED = ("components", "host_module", "manifests", "node")
 
@@ -93,9 +101,10 @@ Play = Callable[..., tuple[int, str, list[str]]]
 @pytest.fixture
 def play(tmp_path: Path) -> Play:
     """Run a stage in which one call loses the connection. Returns the exit code, the output and all calls."""
-    collection = _linked(ROOT, tmp_path / "ansible_collections/quorate/kubernetes", skip=("plugins", "playbooks"))
+    collection = _linked(ROOT, tmp_path / "ansible_collections/quorate/kubernetes", skip=("plugins",))
     _linked(ROOT / "plugins", collection / "plugins", skip=("action",))
-    actions = _linked(ROOT / "plugins/action", collection / "plugins/action", skip=tuple(f"{name}.py" for name in REPLACED))
+    actions = _linked(ROOT / "plugins/action", collection / "plugins/action", skip=tuple(f"{name}.py" for name in (*REPLACED, "run_plan")))
+    (actions / "run_plan.py").write_text(KEEPS_THE_PLAN, encoding="utf-8")
     for name in REPLACED:
         (actions / f"{name}.py").write_text(FAKE_ACTION, encoding="utf-8")
     unit = {"unit": {"active": "active"}}
@@ -112,16 +121,12 @@ def play(tmp_path: Path) -> Play:
     hosts["masters"]["vars"] = {"etcd_cluster": {"members": [{"version": "3.8.0"}, {"version": ""}]}}
     (tmp_path / "hosts.yml").write_text(yaml.safe_dump(hosts), encoding="utf-8")
 
-    def run(
-        stage: str, *, lost: str = "", fatal: bool = True, steps: Sequence[_rollout_plan.RolloutStep] | None = None, plays: str = ""
-    ) -> tuple[int, str, list[str]]:
-        text = plays or (ROOT / f"playbooks/stages/{stage}.yml").read_text(encoding="utf-8")
-        (tmp_path / "stage.yml").write_text(text if fatal else text.replace("  any_errors_fatal: true\n", ""), encoding="utf-8")
-        (tmp_path / "etcd_events.yml").write_bytes((ROOT / "playbooks/stages/etcd_events.yml").read_bytes())
-        begin = {"hosts": "all", "gather_facts": False, "tasks": [observed]}
-        (tmp_path / "run.yml").write_text(yaml.safe_dump([begin, {"import_playbook": "stage.yml"}]), encoding="utf-8")
-        order = _decide.order(RESTART_ALL if steps is None else steps, nodes=HOSTS, starts_masters=False)
-        variables = {**ROLE_VARIABLES, _run_plan.VARIABLE: _run_plan.as_data(_model.Plan(order=order))}
+    def run(*, lost: str = "", steps: Sequence[_rollout_plan.RolloutStep] = (), plays: str = "") -> tuple[int, str, list[str]]:
+        begin = {"hosts": "all", "gather_facts": False, "tasks": [observed, {"quorate.kubernetes.run_plan": {}, "run_once": True}]}
+        stage = yaml.safe_load(plays) or [{"import_playbook": str(collection / "playbooks/stages/control_plane.yml")}]
+        (tmp_path / "run.yml").write_text(yaml.safe_dump([begin, *stage]), encoding="utf-8")
+        order = _decide.order(steps, nodes=HOSTS, starts_masters=False)
+        variables = {**ROLE_VARIABLES, "plan": _run_plan.as_data(_model.Plan(survey=_model.Survey(hosts=HOSTS), order=order))}
         settings = {"COLLECTIONS_PATH": str(tmp_path), "NOCOLOR": "1"}
         completed = subprocess.run(
             [sys.executable, "-m", "ansible", "playbook", "-i", "hosts.yml", "-e", json.dumps(variables), "run.yml"],
@@ -144,17 +149,19 @@ def play(tmp_path: Path) -> Play:
 
 
 @pytest.mark.parametrize(
-    ("stage", "lost", "fatal"),
+    ("plan", "lost"),
     [
-        pytest.param("etcd", "m2: etcd_quorum restart", False, id="before a member is restarted"),
-        pytest.param("etcd", "m2: components etcd", True, id="while a member is restarted"),
-        pytest.param("control_plane", "m2: api_servers_info", False, id="before an API server is restarted"),
-        pytest.param("control_plane", "m2: components kube-controller-manager kube-scheduler", True, id="while controllers are restarted"),
+        pytest.param({"etcd": "restart"}, "m2: etcd_quorum restart", id="before a member is restarted"),
+        pytest.param({"etcd": "restart"}, "m2: components etcd", id="while a member is restarted"),
+        pytest.param({}, "m2: api_servers_info", id="before an API server is restarted"),
+        pytest.param({}, "m2: components kube-controller-manager kube-scheduler", id="while controllers are restarted"),
     ],
 )
-def test_lost_connection_is_reported_and_stops_the_stage(stage: str, lost: str, *, fatal: bool, play: Play) -> None:
-    """A lost connection is a failed task, so the rescue section reports it."""
-    code, output, calls = play(stage, lost=lost, fatal=fatal)
+def test_lost_connection_is_reported_and_stops_the_run(plan: Mapping[str, str], lost: str, play: Play) -> None:
+    """A lost connection is a failed task, so the rescue section reports it. No other host takes a further step."""
+    plans = dict.fromkeys(HOSTS, _rollout_plan.HostPlan(control_plane=CONTROL_PLANE, **plan))
+    code, output, calls = play(lost=lost, steps=_rollout_plan.steps(plans, _rollout_plan.Cluster(masters=HOSTS)))
+    assert "m1: it became unreachable" not in output
     assert code != 0, output
     assert "m2: The connection to this host was lost: no route to host" in output, output
     assert "continue with this command" in output
@@ -166,17 +173,23 @@ def test_each_controller_restarts_once_and_leaders_restart_last(leaders: Mapping
     controllers = ("kube-controller-manager", "kube-scheduler")
     plans = {host: _rollout_plan.HostPlan(control_plane=dict.fromkeys(controllers, "restart")) for host in HOSTS}
     steps = _rollout_plan.steps(plans, _rollout_plan.Cluster(masters=HOSTS, leaders=leaders))
-    code, output, calls = play("control_plane", steps=steps)
+    code, output, calls = play(steps=steps)
     assert code == 0, output
     restarted = [(call.partition(":")[0], name) for call in calls for name in controllers if f" {name}" in call]
     assert sorted(restarted) == sorted((host, name) for host in HOSTS for name in controllers)
     assert sorted(restarted[len(restarted) - len(leaders) :]) == sorted((host, name) for name, host in leaders.items())
 
 
-def test_downgrade_is_prepared_before_an_older_etcd_starts(play: Play) -> None:
-    code, output, calls = play("etcd")
+def test_hosts_take_the_steps_in_the_order_of_the_plan_and_a_downgrade_is_prepared_first(play: Play) -> None:
+    plans = dict.fromkeys(HOSTS, _rollout_plan.HostPlan(etcd="restart", control_plane={"kube-apiserver": "restart"}))
+    code, output, calls = play(steps=_rollout_plan.steps(plans, _rollout_plan.Cluster(masters=HOSTS, leader="m1")))
     assert code == 0, output
-    assert calls[:2] == ["m1: etcd_version", "m1: etcd_quorum restart"]
+    member = ("etcd_quorum restart", "components etcd", "etcd_quorum confirm")
+    assert [call for call in calls if "etcd_member" not in call] == [
+        "m2: etcd_version",
+        *(f"{host}: {call}" for host in ("m2", "m3", "m1") for call in member),
+        *(f"{host}: {call}" for host in HOSTS for call in ("api_servers_info", "components kube-apiserver")),
+    ]
 
 
 NODES = """
@@ -195,7 +208,7 @@ def test_nodes_are_drained_as_the_order_says(play: Play) -> None:
         "m2": _rollout_plan.HostPlan(etcd="restart", reboot="a new kernel", drain=True),
         "m3": _rollout_plan.HostPlan(node=node, replaces_runtime=True),
     }
-    code, output, calls = play("nodes", plays=NODES, steps=_rollout_plan.steps(plans, _rollout_plan.Cluster(masters=HOSTS)))
+    code, output, calls = play(plays=NODES, steps=_rollout_plan.steps(plans, _rollout_plan.Cluster(masters=HOSTS)))
     assert code == 0, output
     assert sorted(calls) == ["m2: node", "m3: host_reset", "m3: node"]
 
@@ -228,7 +241,7 @@ def test_programs_with_an_expired_ca_are_stopped_before_it_is_replaced(
     for name in expired:
         certificate = _x509.make_authority(name, store.signer(name)[1], days=10, now=long_ago)
         (tmp_path / f"pki/{name}/ca.crt").write_text(_x509.bundle_pem([certificate]), encoding="ascii")
-    code, output, calls = play("rotation", plays=ROTATION)
+    code, output, calls = play(plays=ROTATION)
     assert code == 0, output
     assert [name for call in calls for name in ("kube-apiserver", "etcd") if name in call] == [name for name in stopped for _host in HOSTS]
     store.forget()

@@ -13,7 +13,7 @@ __etcd_previewed: "{{ __etcd_earlier | select('in', cluster_topology.etcd) | lis
 __etcd_earlier: "{{ lookup('quorate.kubernetes.plan', __etcd_this.started) + __etcd_joined + __etcd_before if ansible_check_mode else [] }}"
 __etcd_joined: "{{ [] if inventory_hostname in __etcd_joining else __etcd_joining }}"
 __etcd_joining: "{{ lookup('quorate.kubernetes.plan', __etcd_this.joining) }}"
-__etcd_before: "{{ ansible_play_hosts_all[: ansible_play_hosts_all.index(inventory_hostname)] }}"
+__etcd_before: "{{ lookup('quorate.kubernetes.plan', 'run.earlier_hosts') }}"
 
 # etcd creates the log under a temporary name beside its final path and renames it. So the parent folder has to belong to etcd.
 __etcd_directories: "{{ __etcd_possible_directories | selectattr('path') | list }}"

@@ -1,7 +1,7 @@
 ---
 # The tasks of this role work on the etcd of the objects. With `__etcd_instance: events` they work on the etcd for Events.
-__etcd_is_events: "{{ __etcd_instance | default('objects') == 'events' }}"
-__etcd_this: "{{ __etcd_instances[__etcd_instance | default('objects')] }}"
+__etcd_is_events: "{{ __etcd_instance == 'events' }}"
+__etcd_this: "{{ __etcd_instances[__etcd_instance] }}"
 __etcd_instances:
   objects:
     unit: etcd.service

@@ -6,7 +6,7 @@ __masters_local: "https://127.0.0.1:{{ cluster_topology.api.port }}"
 __masters_api_server_runs: "{{ (ansible_facts.host_observation.components['kube-apiserver'] | default({})).get('unit', {}).get('active') == 'active' }}"
 
 # Masters whose API servers a real run has started or restarted before it comes to this one. Check mode has not.
-__masters_previewed: "{{ __masters_started + ansible_play_hosts_all[: ansible_play_hosts_all.index(inventory_hostname)] if ansible_check_mode else [] }}"
+__masters_previewed: "{{ __masters_started + lookup('quorate.kubernetes.plan', 'run.earlier_hosts') if ansible_check_mode else [] }}"
 __masters_started: "{{ __masters_changed | selectattr('value.control_plane.kube-apiserver', 'equalto', 'start') | map(attribute='key') | list }}"
 __masters_changed: "{{ lookup('quorate.kubernetes.plan', 'changes.hosts') | dict2items | selectattr('value.control_plane.kube-apiserver', 'defined') | list }}"
 

@@ -27,10 +27,10 @@ def call(tmp_path, monkeypatch):
             notes.save()
         cluster = _model.Cluster(hosts=HOSTS, only_workers=["w1"], may_leave_out=1)
         plan = _model.Plan(cluster=cluster, preview=_model.Preview(survey=_model.Survey(hosts=HOSTS)), decided=["preview_changes"])
+        _run_plan.keep(plan)
         pipeline = {"json": "", "markdown": "", "approved": "", "fail_on_drift": False, **settings}
         variables = {
             "cluster_topology": {"name": "one", "hooks": {}, "is_new": True, "pipeline": pipeline},
-            "hostvars": {"localhost": {_run_plan.VARIABLE: _run_plan.as_data(plan)}},
             "groups": {_run_plan.FAILED: left_out},
             "ansible_check_mode": check,
             "ansible_play_hosts": alive,

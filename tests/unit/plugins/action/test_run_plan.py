@@ -7,7 +7,6 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import run_check, run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 from tests import observations
 from tests.observations import NETWORK
 
@@ -53,7 +52,6 @@ class Run:
             result = self.call(run_plan, part=part, compared=["etcd", "control_plane", "nodes"])
             if result.get("failed"):
                 break
-            self.hosts["localhost"][_run_plan.VARIABLE] = result["run_plan"]
         return result
 
 
@@ -93,6 +91,24 @@ def test_missing_result_never_means_done(name, planned, step, result):
     run.plan()
     run.hosts["m1"][name] = result
     assert run.call(run_check)["msg"].splitlines()[1:-1] == [f"m1: {step}"]
+
+
+@pytest.mark.parametrize(
+    ("result", "is_done"),
+    [
+        pytest.param({"differs": "", "phase": "verify", "survey": 1}, True, id="no difference"),
+        pytest.param({"differs": "Compare the node", "phase": "verify", "survey": 1}, False, id="a difference"),
+        pytest.param({"differs": "", "phase": "apply", "survey": 1}, False, id="from before the changes"),
+        pytest.param({"differs": "", "phase": "verify", "survey": 0}, False, id="from an earlier stage of a rotation"),
+    ],
+)
+def test_one_comparison_shows_all_steps_only_if_it_is_the_latest(result, is_done):
+    run = Run()
+    run.hosts["w1"]["workers_plan"] = {"actions": {"kubelet": "restart"}}
+    run.hosts["w1"]["__pki_installed"] = {"plan": ["sign kubelet"]}
+    run.plan()
+    run.hosts["w1"]["__cluster_comparison"] = result
+    assert run.call(run_check).get("msg", "").splitlines()[1:-1] == ([] if is_done else ["w1: install the certificates, restart kubelet"])
 
 
 def test_hosts_without_changes_are_not_observed_again():

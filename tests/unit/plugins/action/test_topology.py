@@ -431,8 +431,7 @@ STAGES = f"""
   gather_facts: false
   tasks:
     - name: Decide it
-      ansible.builtin.import_role: {{name: quorate.kubernetes.cluster, tasks_from: decide}}
-      vars: {{__cluster_part: survey}}
+      quorate.kubernetes.run_plan: {{part: survey}}
 
     - name: Show the part
       ansible.builtin.debug:

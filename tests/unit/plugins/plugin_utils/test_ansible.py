@@ -148,6 +148,15 @@ def test_host_joins_a_group(seen: Any) -> None:
     assert [one["joined"] for one in seen["results"]] == [[[], None], [["a"], 1], [["a"], None], [["a", "b"], 1]]
 
 
+def test_variable_of_an_include(tmp_path: Path) -> None:
+    action = ACTION.partition("        line =")[0] + "        return {'msg': _ansible.task_variable(self._task, 'step')}"
+    book = "[{hosts: localhost, gather_facts: false, tasks: [{include_tasks: look.yml, loop: [first], loop_control: {loop_var: step}}]}]"
+    (tmp_path / "action_plugins").mkdir()
+    for name, text in {"action_plugins/look.py": IMPORT + action, "book.yml": book, "look.yml": "[{look: {}}]"}.items():
+        (tmp_path / name).write_text(text, encoding="utf-8")
+    assert '"msg": "first"' in run_playbook(tmp_path, "-v").stdout
+
+
 def test_vault_has_the_format_of_ansible_vault(tmp_path: Path) -> None:
     encrypted = _ansible.vault("right").encrypt(b"content")
     (tmp_path / "file").write_bytes(encrypted)

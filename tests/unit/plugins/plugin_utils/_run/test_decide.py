@@ -6,7 +6,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model
 from tests import observations
 from tests.observations import NETWORK
 
@@ -34,7 +34,9 @@ def filled(part):
 
 
 def test_reset_also_finds_hosts_that_are_not_in_use():
-    cluster = _decide.cluster(TOPOLOGY, {"masters": ["m2", "m1"], "etcd": ["m1", "replaced"], "etcd_spares": ["s1"], "web": ["web1"]})
+    cluster = _decide.cluster(
+        TOPOLOGY, {"masters": ["m2", "m1"], "etcd": ["m1", "replaced"], "etcd_spares": ["s1"], "web": ["web1"]}, _model.Playbook()
+    )
     assert (cluster.inventory, cluster.hosts, cluster.hooks) == (["m2", "m1", "replaced", "s1"], list(KINDS), ["before_run"])
 
 
@@ -49,7 +51,11 @@ def test_survey():
     assert filled(_decide.survey(TOPOLOGY, {name: {**observations.ordinary(), **one} for name, one in observed.items()})) == {
         "has_network": True,
         "to_compare": ["e1", "m2", "w1"],
+        "nodes": ["m2", "w1"],
+        "members_to_compare": ["e1", "m2"],
+        "masters_to_compare": ["m2"],
         "nodes_to_compare": ["m2", "w1"],
+        "absent_masters": ["m1"],
         "masters": ["m2"],
         "etcd": ["m2", "e1", "m1"],
         "with_quorum": ["m2"],

@@ -1,0 +1,150 @@
+---
+# The steps of the stages, in their order. A step without hosts is neither loaded nor announced.
+#
+# run        ROLE/TASKS
+# hosts      a field of the plan, see plugins/plugin_utils/_run/_model.py. These hosts take the step together
+# each       likewise, but one after the other
+# once       likewise, but only the first one that has answered, because the step works on the whole cluster
+# needs      a field of the plan that has to be true or filled. unless is the opposite
+# settings   variables of which the inventory has to set one
+# instance   events, for the etcd for Events
+# compares   the step finds out itself what differs. So the stages preview and verify run it too, in check mode, or the tasks that this names
+# registers  the variable with its result, from which the plan of each host is made
+# plans      the fields of that plan which come from it
+
+cluster_state:
+  # First the members that answer through the quorum.
+  - {name: Read the members of etcd, run: etcd/leader, hosts: survey.etcd, needs: survey.other_version}
+  - {name: Read the cluster from the API, run: upgrade/cluster, once: survey.other_version}
+
+before_changes:
+  - {name: Stop unless the plan is the approved one, run: upgrade/approve_plan, hosts: preview.cluster.hosts, needs: preview.is_approved}
+  - {name: Run the hooks, run: cluster/hooks, hosts: cluster.hosts, needs: run.has_hooks}
+
+fetch:
+  - {name: Send new CAs and keys to the remote before a host uses them, run: pki/send_keys, once: cluster.with_remote}
+  # Before anything is installed, so that a missing or wrong file for one host stops the run for all.
+  - name: Fetch and verify the programs
+    run: artifacts/fetch
+    hosts: survey.to_compare
+    compares: true
+    registers: __artifacts_result
+    plans: [programs]
+
+prepare:
+  - {name: Install the programs, run: artifacts/install, hosts: programs.hosts}
+  - {name: Prepare the operating system, run: node/system, hosts: survey.prepare_system, compares: true}
+  - name: Install the certificates
+    run: pki/certificates
+    hosts: survey.to_compare
+    compares: true
+    registers: __pki_installed
+    plans: [certificates]
+
+compare:
+  - name: Compare the member of etcd
+    run: etcd/plan
+    hosts: survey.members_to_compare
+    unless: cluster.playbook.keeps_etcd
+    compares: true
+    registers: etcd_plan
+    plans: [etcd, snapshot_timer]
+  - name: Compare the member of the etcd for Events
+    run: etcd/plan_events
+    instance: events
+    hosts: survey.with_events
+    unless: cluster.playbook.keeps_etcd
+    compares: true
+    registers: etcd_events_plan
+    plans: [events]
+  - name: Compare the optional components
+    run: etcd/plan_options
+    hosts: survey.with_options
+    unless: cluster.playbook.keeps_etcd
+    compares: true
+    registers: etcd_options_plan
+    plans: [options]
+  - name: Compare the control plane
+    run: masters/plan
+    hosts: survey.masters_to_compare
+    compares: true
+    registers: masters_plan
+    plans: [control_plane]
+  - name: Compare the node
+    run: workers/plan
+    hosts: survey.nodes_to_compare
+    compares: true
+    registers: workers_plan
+    plans: [node]
+
+order:
+  # The leaders are restarted last. If versions change, the stage cluster_state has found them.
+  - {name: Find the leader of etcd, run: etcd/try_leader, hosts: changes.interrupt_etcd, unless: survey.other_version}
+  - {name: Find the leaders of the controllers, run: masters/try_leaders, hosts: changes.interrupt_control_plane, unless: survey.other_version}
+  - {name: Decide the order, run: cluster/order, once: changes.need_order}
+  - {name: Write the order into a file, run: upgrade/write_order, once: cluster.masters, needs: run.has_order_file}
+
+etcd:
+  - {name: Bootstrap etcd, run: etcd/bootstrap, hosts: changes.bootstrap_etcd}
+  - {name: Start etcd, run: etcd/start, hosts: changes.start_etcd}
+  - {name: Join etcd, run: etcd/join, each: order.join_etcd.hosts}
+  - {name: Prepare etcd for an older version, run: etcd/downgrade, once: order.restart_etcd.hosts}
+  - {name: Restart etcd, run: etcd/roll, each: order.restart_etcd.hosts}
+  # Before the API servers, which do not start without it.
+  - {name: Bootstrap the etcd for Events, run: etcd/bootstrap, instance: events, hosts: changes.bootstrap_events}
+  - {name: Start the etcd for Events, run: etcd/start, instance: events, hosts: changes.start_events}
+  - {name: Join the etcd for Events, run: etcd/join, instance: events, each: order.join_events.hosts}
+  - {name: Prepare the etcd for Events for an older version, run: etcd/downgrade, instance: events, once: order.restart_events.hosts}
+  - {name: Restart the etcd for Events, run: etcd/roll, instance: events, each: order.restart_events.hosts}
+  - {name: Keep nodes out of the etcd for Events, run: etcd/protect_events, once: changes.protect_events, compares: true}
+  - {name: Store the pod network in etcd, run: cluster/store_network, once: changes.store_network, compares: true}
+  - {name: Change the snapshot timer, run: etcd/snapshot_timer, hosts: changes.change_snapshot_timer}
+  # On nodes, the stage nodes does it.
+  - {name: Change the optional components, run: etcd/options, hosts: changes.change_options}
+  # First, because API servers without pools would refuse their nodes.
+  - {name: Delete the pools that the inventory no longer has, run: pools/delete, once: survey.any_pool_master, needs: survey.former_pools, compares: true}
+  - {name: Start the control plane, run: masters/start, hosts: changes.start_control_plane}
+
+control_plane:
+  - {name: Restart the API server, run: masters/roll_api_server, each: order.restart_api_servers.hosts}
+  - {name: Remove the etcd for Events, run: etcd/remove_events, hosts: changes.remove_events}
+  - {name: Restart the controllers that do not lead, run: masters/roll_controllers, each: order.restart_controllers.hosts}
+  # Their leadership moves once, to a controller that was restarted before.
+  - {name: Restart the leading controllers, run: masters/roll_leading_controllers, each: order.restart_leading_controllers.hosts}
+  - {name: Apply the access rules, run: addons/access, once: cluster.masters, compares: true}
+
+start_nodes:
+  - {name: Check the versions of the other API servers, run: workers/preflight, hosts: changes.change_nodes, needs: survey.absent_masters}
+  # If the run has a member, the stage etcd has created them.
+  - name: Create the users of the pod network in etcd
+    run: cluster/store_network_elsewhere
+    once: changes.change_nodes
+    needs: cluster.has_network_in_etcd
+    unless: changes.store_network
+    compares: true
+  - {name: Start the node, run: workers/start_or_leave_out, hosts: changes.start_nodes}
+  # Before other nodes are drained, because the evicted pods need a node.
+  - {name: Uncordon the node that an interrupted run left cordoned, run: workers/uncordon_or_record, hosts: changes.uncordon_nodes}
+
+pools:
+  - {name: Report the nodes that failed, run: upgrade/report_failure, once: run.failed_nodes}
+  - {name: Update the pools, run: pools/update, once: survey.pool_master, compares: pools/preview}
+
+finish:
+  # First, because you need it to find out why a node does not become ready.
+  - {name: Write the kubeconfig, run: pki/kubeconfig, once: survey.nodes}
+  - {name: Label the nodes, run: addons/nodes, once: survey.nodes, compares: true}
+  - {name: Start the CNI of the inventory, run: addons/network, once: cluster.own_network_masters, compares: true}
+  # After the labels, by which its pods choose the masters. Before the objects of the inventory, whose pods need initialized nodes.
+  - {name: Start the cloud controller manager, run: addons/cloud_controller, once: cluster.cloud_masters, compares: true}
+  - {name: Hand the nodes over to the cloud controller manager, run: addons/cloud_nodes, once: survey.nodes, needs: cluster.cloud_nodes, compares: true}
+  - {name: Wait for the CNI of the inventory, run: addons/await_network, once: survey.nodes, needs: cluster.own_network_nodes}
+  # After the nodes, because pods need a node that is ready.
+  - {name: Apply the objects of the inventory, run: addons/objects, once: cluster.masters, settings: [addons_objects, addons_text], compares: true}
+  - {name: Apply the add-ons, run: addons/apply, once: cluster.masters, compares: true}
+
+after_changes:
+  - {name: Run the hooks, run: cluster/hooks, hosts: cluster.hosts, needs: run.has_hooks}
+  - {name: Send what the run has changed to the remote, run: pki/send_state, hosts: cluster.with_remote}
+  # Last, so that a check that fails writes no plan.
+  - {name: Write the plan files, run: upgrade/write_plan, hosts: preview.cluster.hosts, needs: run.is_check}

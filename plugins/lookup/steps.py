@@ -1,0 +1,102 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: steps
+short_description: List the steps of a stage that the plan of the run has hosts for
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - C(playbooks/vars/steps.yml) has the stages and their steps. C(playbooks/tasks/steps.yml) includes those that this lookup returns.
+  - An unknown stage or field of the plan is an error, also in a syntax check.
+extends_documentation_fragment:
+  - quorate.kubernetes._internal.lookup
+options:
+  _terms:
+    description:
+      - The name of the stage. Several can share a play.
+    type: list
+    elements: str
+    required: true
+  want:
+    description:
+      - What to return.
+    type: str
+    required: true
+    choices:
+      hosts: The hosts of its play.
+      in_order: The same steps for all hosts of the play, so that none begins before the one before has ended.
+      own: Only the steps of the host. It saves tasks where the order does not matter, except for first steps that all hosts take.
+      once: All steps, for the one host that takes them for the whole play.
+"""
+
+EXAMPLES = r"""
+- name: Change etcd
+  hosts: "{{ lookup('quorate.kubernetes.steps', 'etcd', want='hosts') }}"
+  tasks:
+    - name: Show its steps
+      ansible.builtin.debug:
+        msg: "{{ lookup('quorate.kubernetes.steps', 'etcd', want='in_order') | map(attribute='title') }}"
+"""
+
+RETURN = r"""
+_raw:
+  description: The names of the hosts, or the steps.
+  type: list
+"""
+
+from collections.abc import Mapping, Sequence
+from typing import Any, Optional
+
+from ansible.errors import AnsibleLookupError
+from ansible.plugins.lookup import LookupBase
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _host_plans, _run_plan, _steps
+
+FOR_SOME = {"role": "quorate.kubernetes.cluster", "tasks": "step"}
+"""The tasks that let only the hosts of a step take it."""
+
+
+def _item(turn: _steps.Turn, *, is_for_all: bool) -> dict[str, Any]:
+    """It is the same for all hosts, or Ansible would include the tasks for each. A long list of hosts would cost memory for each."""
+    role, _slash, tasks = turn.step.run.partition("/")
+    own = {"role": f"quorate.kubernetes.{role}", "tasks": tasks}
+    return {
+        **own,
+        "name": turn.step.name,
+        "title": turn.title,
+        "instance": turn.step.instance,
+        "earlier": list(turn.earlier),
+        "includes": own if is_for_all else FOR_SOME,
+        "field": turn.step.field,
+        "only": [] if is_for_all or turn.step.hosts else list(turn.hosts),
+    }
+
+
+def _items(turns: Sequence[_steps.Turn], variables: Mapping[str, Any], *, plan: _steps.Plan, want: str) -> list[dict[str, Any]]:
+    turns = [turn for turn in turns if not turn.step.settings or any(name in variables for name in turn.step.settings)]
+    if _host_plans.is_unchanged(variables, survey=plan["survey"]["number"], phase=_journal.VERIFY):
+        turns = [turn for turn in turns if not turn.step.plans]
+    if want == "in_order":
+        batch = {str(name) for name in variables["ansible_play_batch"]}
+        return [_item(turn, is_for_all=batch.issubset(turn.hosts)) for turn in turns if not batch.isdisjoint(turn.hosts)]
+    return [_item(turn, is_for_all=True) for turn in turns if want == "once" or variables["inventory_hostname"] in turn.hosts]
+
+
+class LookupModule(LookupBase):
+    """Lists the steps."""
+
+    def run(self, terms: list[Any], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[Any]:
+        self.set_options(direct=kwargs)
+        stages, want, plan = [*map(str, terms)], self.get_option("want"), _run_plan.view(variables or {})
+        made = _journal.changes(phase=_journal.APPLY) if _steps.VERIFY_STEPS in stages and not plan["run"]["is_check"] else []
+        changed = {(change.task.step, change.task.host) for change in made}
+        try:
+            turns = [turn for stage in stages for turn in _steps.turns(stage, plan, changed=changed)]
+        except _steps.PlanError as error:
+            raise AnsibleLookupError(str(error)) from None
+        return [_steps.play_hosts(stages, plan, turns) if want == "hosts" else _items(turns, variables or {}, plan=plan, want=want)]
