@@ -167,7 +167,9 @@ def _url_problem(ready: _model.Ready) -> str:
     if not ready.url:
         return ""
     answer = _answer(ready.url, ready)
-    return "" if answer.status == ready.status else f"{ready.url} answers {answer.status or 'nothing'}: {answer.body.strip()[-400:]}"
+    # Kubernetes and etcd list all their checks, and mark those that fail.
+    body = "; ".join(line for line in answer.body.splitlines() if line.startswith("[-]")) or answer.body.strip()
+    return "" if answer.status == ready.status else f"{ready.url} answers {answer.status or 'nothing'}: {body[-400:]}"
 
 
 def _object_problem(ready: _model.Ready, since: float) -> str:

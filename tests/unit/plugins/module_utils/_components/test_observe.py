@@ -244,6 +244,12 @@ def test_not_ready(tmp_path: Path, port: int, free_port: int) -> None:
     assert f"{path}" in _observe.why_not_ready(Ready(url=f"https://127.0.0.1:{free_port}/", ca=path))
 
 
+def test_only_the_checks_that_fail_are_quoted(monkeypatch: pytest.MonkeyPatch) -> None:
+    body = "[-]etcd failed: reason withheld\n" + "[+]poststarthook/crd-informer-synced ok\n" * 30 + "readyz check failed\n"
+    monkeypatch.setattr(_http, "http_request", lambda *_url, **_options: _http.Answer(500, body))
+    assert _observe.why_not_ready(Ready(url="http://127.0.0.1/readyz")).endswith("answers 500: [-]etcd failed: reason withheld")
+
+
 @pytest.mark.parametrize(("status", "problem"), [(200, ""), (503, "answers 200: not yet")])
 def test_response_must_have_the_expected_status(monkeypatch: pytest.MonkeyPatch, status: int, problem: str) -> None:
     monkeypatch.setattr(_http, "http_request", lambda _url, context: _http.Answer(200, "not yet\n") if context is None else None)
