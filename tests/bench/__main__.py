@@ -1,10 +1,11 @@
 """Benchmark of the playbooks: make bench [INVENTORY=...] [ARGS="--fresh --bare 17"].
 
-It compares a run without changes with `ansible all -m ping`. Options add more measurements:
+It compares a run without changes with `ansible all -m ping`, both with the default settings of Ansible. Options add more measurements:
 
 - --fresh replaces the hosts, and compares the installation of the cluster with that by bare.py.
 - --upgrade measures an upgrade without draining nodes. --from sets the version to start from.
 - --bare and --bare-upgrade compare these with another tool instead. Pass its command, or the seconds that it took.
+- --rotate compares the playbook rotate_ca with the time that its restarts need.
 - --probe sends requests through each node during the upgrade: ten reads and two writes per second.
 """
 
@@ -37,16 +38,24 @@ class Run:
         seconds: wall-clock time.
         changed: number of changed tasks on all hosts.
         modules: number of modules that ran on the busiest host.
+        lines: number of lines that it printed.
+        restart_seconds: the sum of the times from the stop of a component until it was ready again.
     """
 
     seconds: float
     changed: int
     modules: int
+    lines: int = 0
+    restart_seconds: float = 0
 
 
 def changed_tasks(output: str) -> int:
     """Number of changed tasks on all hosts, from the output of ansible-playbook."""
     return sum(int(number) for number in re.findall(r"\bchanged=(\d+)", output))
+
+
+def restart_seconds(output: str) -> float:
+    return round(sum(map(float, re.findall(r"is ready again after ([\d.]+) s", output))), 1)
 
 
 def most_modules(lines: Iterable[str]) -> int:
@@ -72,7 +81,9 @@ def report(*, ping: float, comparisons: Iterable[Comparison], unchanged: Run) ->
     """The measurements as text."""
     lines = [f"ping                 {ping:7.2f} s", *map(str, comparisons)]
     changed = f"  {unchanged.changed} CHANGES" if unchanged.changed else ""
-    lines.append(f"no changes           {unchanged.seconds:7.2f} s  {unchanged.modules} modules on the busiest host{changed}")
+    lines.append(
+        f"no changes           {unchanged.seconds:7.2f} s  {unchanged.modules} modules on the busiest host, {unchanged.lines} lines{changed}"
+    )
     lines.append(f"no changes / ping    {unchanged.seconds / ping:7.2f}")
     return "\n".join(lines)
 
@@ -97,9 +108,10 @@ def run_playbook(inventory: Path, name: str = "site", **variables: str) -> Run:
         }
         extra_vars = [f"--extra-vars={variable}={value}" for variable, value in variables.items()]
         seconds, output = timed(["ansible-playbook", "-i", str(inventory), f"playbooks/{name}.yml", *extra_vars], environment=environment)
-        return Run(
-            seconds=seconds, changed=changed_tasks(output), modules=most_modules(Path(counts.name).read_text(encoding="utf-8").splitlines())
-        )
+        modules = most_modules(Path(counts.name).read_text(encoding="utf-8").splitlines())
+        # The callback that counts prints its report last.
+        lines = output.partition("\nREMOTE EXECUTIONS")[0].count("\n")
+        return Run(seconds, changed_tasks(output), modules, lines, restart_seconds(output))
 
 
 def duration(bare: str | None, *, before: Callable[[], object] = lambda: None) -> float | None:
@@ -128,9 +140,9 @@ def probe_nodes(inventory: Path) -> Iterator[None]:
         )
 
 
-def best(measure: Callable[[], float], *, times: int) -> float:
+def best(once: Callable[[], float], *, times: int) -> float:
     """The shortest of several measurements. Other load on the machine only makes them longer."""
-    return min(measure() for _time in range(times))
+    return min(once() for _time in range(times))
 
 
 def main() -> None:
@@ -146,9 +158,17 @@ def main() -> None:
     parser.add_argument(
         "--bare-upgrade", help="a command that runs the same upgrade with another tool after --bare, or the seconds that it took"
     )
+    parser.add_argument("--rotate", action="store_true", help="measure a rotation of the CAs")
+    parser.add_argument("--config", default="", help="an ansible.cfg to use instead of the defaults")
     parser.add_argument("--probe", action="store_true", help="read and write through each node during the upgrade")
     options = parser.parse_args()
+    # Ansible takes no file that does not end with .cfg.
+    with tempfile.NamedTemporaryFile(suffix=".cfg") as empty:
+        os.environ.update(ANSIBLE_CONFIG=options.config or empty.name, ANSIBLE_COLLECTIONS_PATH=str(Path("collections").resolve()))
+        measure(options)
 
+
+def measure(options: argparse.Namespace) -> None:
     def replace_hosts() -> None:
         timed([sys.executable, "-m", "lab", "hosts", "--inventory", str(options.inventory), "--fresh"])
 
@@ -164,6 +184,9 @@ def main() -> None:
         with probe_nodes(options.inventory) if options.probe else contextlib.nullcontext():
             upgrade = run_playbook(options.inventory, "upgrade", upgrade_drain="false", **target_version)
         comparisons.append(Comparison("upgrade", upgrade, bare_upgrade))
+    if options.rotate:
+        rotation = run_playbook(options.inventory, "rotate_ca", rotate_ignore_outdated_clients="true", **target_version)
+        comparisons.append(Comparison("rotation", rotation, rotation.restart_seconds))
     ping = ["ansible", "all", "-i", str(options.inventory), "-m", "ansible.builtin.ping"]
     timed(ping)  # opens the connections
     shortest = best(lambda: timed(ping)[0], times=options.repeat)
