@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import base64
+import functools
 import hashlib
 import json
 import urllib.parse
@@ -14,6 +15,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _pool_secrets
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._templates import ROLES
 
 RBAC = "rbac.authorization.k8s.io"
 
@@ -28,7 +30,23 @@ def _data(values: Mapping[str, bytes]) -> dict[str, str]:
 
 
 def revision(definition: Mapping[str, Any], agent: bytes) -> str:
-    return hashlib.sha256(json.dumps(definition, sort_keys=True).encode() + agent).hexdigest()[:16]
+    """The digest of what machines do. Comments in the templates of the collection reach running nodes with the next revision."""
+    return hashlib.sha256(json.dumps(_without_comments(definition), sort_keys=True).encode() + agent).hexdigest()[:16]
+
+
+def _without_comments(value: Any) -> Any:
+    if isinstance(value, Mapping):
+        return {key: _without_comments(item) for key, item in value.items()}
+    if isinstance(value, list):
+        return [_without_comments(item) for item in value]
+    return "\n".join(line for line in value.split("\n") if line not in _comments()) if isinstance(value, str) else value
+
+
+@functools.cache
+def _comments() -> frozenset[str]:
+    """The lines of the collection's templates that are comments. In a text of a user, such a line may have a meaning."""
+    lines = (line for path in ROLES.glob("*/templates/*.j2") for line in path.read_text(encoding="utf-8").splitlines())
+    return frozenset(line for line in lines if line.lstrip().startswith("# "))
 
 
 def of_pool(pool: str, *, token: str, definition: Mapping[str, Any], agent: bytes) -> list[dict[str, Any]]:

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: packs the agent and the approver from the files of module_utils that they import."""
+"""Private to quorate.kubernetes: packs the agent and the approver from the files of module_utils that they import.
+
+They are packed in a canonical form, so that comments and formatting make no new revision.
+"""
 
 from __future__ import annotations
 
@@ -10,6 +13,8 @@ import io
 import zipfile
 from collections.abc import Iterator
 from pathlib import Path
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _python_source
 
 PLUGINS = Path(__file__).parents[2]
 PACKAGE = "ansible_collections.quorate.kubernetes.plugins"
@@ -29,7 +34,7 @@ def files(name: str) -> dict[str, str]:
         for module in _imports(unread.pop()):
             path, source = f"{module.replace('.', '/')}.py", PLUGINS.joinpath(*module.split(".")[4:]).with_suffix(".py")
             if path not in found and source.is_file():
-                found[path] = source.read_text(encoding="utf-8")
+                found[path] = _python_source.canonical(source.read_text(encoding="utf-8"))
                 unread.append(found[path])
     # Without these, an installed Ansible could take the place of the folders.
     packages = {f"{folder}/__init__.py": "" for path in found for folder in Path(path).parents if folder.name}
