@@ -45,16 +45,27 @@ def row(workers: int, name: str, run: Run, *, ping: Run) -> str:
     return f"{workers:7} {name:<10}{times}{1000 * run.cpu / (workers + 3):11.0f}{run.memory:7.0f}"
 
 
+def built(folder: Path, workers: int) -> Cluster:
+    """The cluster of a folder. It is built, unless an earlier call has done that."""
+    cluster, done = Cluster(folder), folder / "built"
+    if done.exists():
+        cluster.add_workers(workers)
+    else:
+        cluster.build(workers)
+        done.touch()
+    return cluster
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(prog="make bench-scale", description=__doc__)
     parser.add_argument("--workers", type=int, nargs="+", default=[50, 200, 2000], help="the sizes, each with three masters")
     parser.add_argument("--runs", nargs="+", choices=list(RUNS), default=list(RUNS), help="add is site --limit for 10 new workers")
+    parser.add_argument("--keep", type=Path, metavar="FOLDER", help="build the clusters there, and use them again at the next call")
     options = parser.parse_args()
     print(HEADING, flush=True)
     for workers in options.workers:
         with tempfile.TemporaryDirectory() as folder:
-            cluster = Cluster(Path(folder))
-            cluster.build(workers)
+            cluster = built((options.keep or Path(folder)).resolve() / str(workers), workers).copy(Path(folder, "copy"))
             ping = cluster.ping().ok()
             print(row(workers, "ping", ping, ping=ping), flush=True)
             for name in (name for name in RUNS if name in options.runs):
