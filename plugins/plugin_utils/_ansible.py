@@ -26,6 +26,14 @@ def raw_variables(hostvars: Mapping[str, Any], name: str) -> Mapping[str, Any]:
     return variables or {}
 
 
+def fact(hostvars: Any, host: str, name: str) -> Any:
+    """A fact that a module has returned, or None. Do not change it: it is no copy. The variables of a host have a copy of all its facts."""
+    try:
+        return (hostvars._variable_manager._fact_cache.get(host) or {}).get(name)
+    except (AttributeError, KeyError):
+        return None
+
+
 def fact_names(hostvars: Any, name: str) -> frozenset[str]:
     """The names of the facts of a host, except those that extra variables override. C(ansible_facts) does not tell C(x) from C(ansible_x)."""
     manager = hostvars._variable_manager
@@ -144,6 +152,12 @@ def add_to_groups(action: Any, host: str, *, groups: Sequence[str], variables: M
         return {}
     # Without C(refresh), Ansible adds the host to the groups again after C(meta: refresh_inventory).
     return {"add_host": {"host_name": host, "groups": [*groups], "host_vars": dict(variables)}, "refresh": True}
+
+
+class LazyMapping(Mapping[str, Any]):
+    """A mapping for variables, of which Ansible reads only the keys that an expression names. ansible-core 2.18 would copy any other."""
+
+    __UNSAFE__ = False
 
 
 def trusted(text: str) -> str:

@@ -6,25 +6,21 @@
 from __future__ import annotations
 
 import hashlib
-import os
 from collections.abc import Mapping
 from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions, _programs
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions, _programs, _stand_in
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions._views import Partial
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _host_files, _pool_secrets
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _pool_settings, _templates
-
-HOST = "@POOL@"
-"""The name in the inventory of the host that stands for all machines."""
-
-ARTIFACTS = ("source", "mirror", "directory", "cache", "lock_file")
 
 
 class Definition:
@@ -35,84 +31,77 @@ class Definition:
         self._task_vars = task_vars
         self._store = store
         self._topology = plain(task_vars["cluster_topology"])
+        self._name = pool
         self._pool = self._topology["pools"][pool]
 
     def render(self, settings: Mapping[str, Any], *, certificate_days: int) -> dict[str, Any]:
         """Everything that an agent needs, as plain data."""
-        variables = self._variables(settings)
-        machine = _expressions.Evaluator(self._action._templar, variables)
-
-        def value(expression: str) -> Any:
-            return machine.evaluate(_ansible.trusted(f"{{{{ {expression} }}}}")).value
-
-        kinds, api = variables["cluster_topology"]["hosts"][HOST]["kinds"], self._topology["api"]
-        entries, _parsed = _component_definitions.parse(value("__workers_components"), _templates.Templates(self._action, variables))
-        packages = {**value("node_packages | quorate.kubernetes.as_mapping"), **({"haproxy": "haproxy"} if api["balanced"] else {})}
-        trust = value("__pki_trust.node")
+        machine, api = _stand_in.StandIn(self._action, self._variables(settings), templates=_templates.Templates), self._topology["api"]
+        try:
+            components, pki, programs = machine.components(), machine.certificates(), machine.programs()
+            packages = machine.value("node_packages | quorate.kubernetes.as_mapping") | ({"haproxy": "haproxy"} if api["balanced"] else {})
+        except _stand_in.Unknown as error:
+            raise _component_definitions.DefinitionError(
+                f"The pool {self._name} reads {error} in a variable or a template. That is not known before a machine exists. "
+                "Give the variable a fixed value in settings of the pool, or name another template there."
+            ) from None
         return {
             "network": self._pool["network"],
             "name_command": self._pool["name_command"],
             "servers": list(api["servers"].values()) if api["balanced"] else [api["local"]],
-            "kinds": kinds,
-            "trust": {one["path"]: (self._store.chain if one.get("chain") else self._store.trusted)("kubernetes") for one in trust},
+            "kinds": programs["kinds"],
+            "trust": {one["path"]: (self._store.chain if one.get("chain") else self._store.trusted)("kubernetes") for one in pki["trust"]},
             "issuer": _pool_secrets.signer(self._store),
             "certificate_seconds": certificate_days * 24 * 3600,
-            "certificates": {one["path"]: one["usages"][0] for one in value("__pki_own_certificates")},
+            "certificates": {one["path"]: one["usages"][0] for one in pki["certificates"]},
             "packages": {"apt-get": packages, "dnf": {name: _fitness.RED_HAT_NAMES.get(one, one) for name, one in packages.items()}},
-            "programs": {architecture: self._programs(value, kinds, architecture) for architecture in self._pool["architectures"]},
-            "components": plain(entries),
+            "programs": {architecture: self._programs(programs, architecture) for architecture in self._pool["architectures"]},
+            "components": plain(components),
         }
 
     def _variables(self, settings: Mapping[str, Any]) -> dict[str, Any]:
-        """The variables of a worker whose own values are marks."""
-        own = {**settings, "inventory_hostname": HOST, "inventory_dir": self._topology["inventory_directory"]}
-        given = _pool_settings.evaluator(self._action._templar, self._task_vars, own)
-        runtime, logs = (given.for_roles(name) for name in ("container_runtime_name", "node_logs"))
+        """The variables of a worker, with all that is known of a machine before it exists."""
+        own = {**settings, **_stand_in.identity(self._task_vars)}
         host = {
             "name": _model.NAME_MARK,
             "address": _model.ADDRESS_MARK,
             "address_ipv6": "",
+            "kinds": self._kinds(_pool_settings.evaluator(self._action._templar, self._task_vars, own)),
+            "labels": self._pool["labels"],
+            # The approver creates the Node with those of the pool. As flags of kubelet, each change of them would restart it.
             "zone": "",
             "region": "",
-            "labels": {},
             "taints": [],
         }
-        host["kinds"] = ["node", "worker", runtime, *(["node_logs"] if logs else []), *self._topology["network"]["node_kinds"]]
+        chain = hashlib.sha256(self._store.chain("kubernetes").encode()).hexdigest()
         observation = {
-            "commands": {},
+            "commands": Partial({"haproxy": None}),
             "components": {},
-            "files": {_host_files.KUBERNETES_CHAIN: {"digest": hashlib.sha256(self._store.chain("kubernetes").encode()).hexdigest()}},
-            "kernel": {"modules": True},
-            "probes": {"/etc/NetworkManager": "filled"},
-            "system": {"resolver": {"path": _model.RESOLVER_MARK}},
+            "files": Partial({_host_files.KUBERNETES_CHAIN: Partial({"digest": chain})}),
+            "kernel": Partial({"modules": True}),
+            "probes": Partial({"/etc/NetworkManager": "filled"}),
+            "system": Partial({"resolver": Partial({"path": _model.RESOLVER_MARK})}),
         }
         facts = {
-            "cluster_topology": {**self._topology, "hosts": {**self._topology["hosts"], HOST: host}},
-            "ansible_facts": {"host_observation": observation},
-            "ansible_search_path": self._task_vars.get("ansible_search_path") or [],
+            "cluster_topology": {**self._topology, "hosts": {**self._topology["hosts"], _stand_in.HOST: Partial(host)}},
+            "ansible_facts": {_observation.FACT: Partial(observation)},
         }
         machine = _pool_settings.evaluator(self._action._templar, self._task_vars, {**own, **facts})
         return machine.as_in_roles(_pool_settings.given_names(machine))
 
-    def _programs(self, value: Any, kinds: list[str], architecture: str) -> dict[str, Any]:
+    def _kinds(self, given: _expressions.Evaluator) -> list[str]:
+        options = [name for name in _component_table.options() if name not in _pool_settings.NOT_FOR_POOLS and given.for_roles(name)]
+        return ["node", "worker", given.for_roles("container_runtime_name"), *options, *self._topology["network"]["node_kinds"]]
+
+    def _programs(self, arguments: Mapping[str, Any], architecture: str) -> dict[str, Any]:
         """The options of the module artifacts, with a URL and a digest for each file."""
-        destination = os.path.dirname(os.path.dirname(self._topology["binaries"]["kubernetes"]))
-        settings = {name: os.path.expanduser(value(f"artifacts_{name}") or "") for name in ARTIFACTS}
-        settings.update(
-            delivery="push",
-            digests=str(_templates.ROLES / "artifacts/files/digests.txt"),
-            accept_unpinned=value("artifacts_accept_unpinned | quorate.kubernetes.as_list"),
-        )
-        packages = value("artifacts_extra | quorate.kubernetes.as_mapping | quorate.kubernetes.artifact_packages")
-        target = _plan.Target(
-            frozenset(kinds), self._topology["versions"], architecture, destination, value("artifacts_images") == "archives"
-        )
-        wanted = _plan.expand(packages, target)
-        resolver = _programs.resolver(self._action, settings, host=HOST, check=bool(self._action._task.check_mode))
+        settings = {**arguments, "architecture": architecture, "delivery": "push"}
+        wanted, _everything = _programs.expand(settings, {})
+        resolver = _programs.resolver(self._action, settings, host=_stand_in.HOST, check=bool(self._action._task.check_mode))
         files = []
         for pinned in resolver.resolve(wanted, everything=wanted, observed={}):
             one = pinned.artifact
             source = {"url": one.url, "member": one.member} if settings["source"] == "official" else {"url": resolver.url(one)}
             files.append({"path": one.path, "sha256": pinned.digest, "mode": one.mode, "size": pinned.size, **source})
-        links = [{"path": link.path, "target": link.target} for link in _plan.links(wanted, "/usr/local/bin")]
-        return {"files": files, "symlinks": links, "destination": destination, "bundle": None}
+        links = [{"path": link.path, "target": link.target} for link in _plan.links(wanted, settings["links"])]
+        return {"files": files, "symlinks": links, "destination": settings["destination"], "bundle": None}

@@ -89,9 +89,11 @@ def with_certificates(table: Mapping[str, list[Any]], *, node: str) -> dict[str,
 
 def access(*, of_pools: Collection[str]) -> Iterator[dict[str, Any]]:
     """The RBAC rules for a cluster whose pools have these kinds. A component that is turned off keeps its binding, because a run may not reach all nodes."""
+    # The settings of a pool may turn on any option.
+    on_pools = _component_table.on_host([*of_pools, *_component_table.options()] if of_pools else [])
     for component, identity in _component_table.identified():
         # All components of a node of a pool have the certificate of its kubelet.
-        groups = [identity.group, *(["system:nodes"] if component.name in _component_table.on_host(of_pools) else [])]
+        groups = [identity.group, *(["system:nodes"] if component.name in on_pools else [])]
         common = {"apiVersion": f"{RBAC}/v1", "metadata": {"name": identity.group}}
         rules = [{"apiGroups": [group], "resources": list(names), "verbs": ["list", "watch"]} for group, names in identity.reads.items()]
         yield {**common, "kind": "ClusterRole", "rules": rules}

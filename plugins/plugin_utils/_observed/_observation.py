@@ -30,7 +30,12 @@ def of_host(variables: Mapping[str, Any], *, run: str) -> Observation:
 
 def of_hosts(names: Iterable[str], hostvars: Mapping[str, Any], *, run: str) -> dict[str, Observation]:
     """The facts of several hosts. Empty for a host without facts of this run, or one that is not in the inventory."""
-    return {name: of_host(_ansible.raw_variables(hostvars, name), run=run) for name in names}
+
+    def variables(name: str) -> Mapping[str, Any]:
+        fact = _ansible.fact(hostvars, name, FACT) if name in hostvars else None
+        return {FACT: fact} if fact and fact.get("run") == run else _ansible.raw_variables(hostvars, name)
+
+    return {name: of_host(variables(name), run=run) for name in names}
 
 
 def of_cluster(topology: Topology, hostvars: Mapping[str, Any]) -> dict[str, Observation]:

@@ -8,7 +8,6 @@ import os
 import subprocess
 import sys
 import zipfile
-from pathlib import Path
 
 import pytest
 import yaml
@@ -16,17 +15,16 @@ import yaml
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _machine
-
-ROOT = Path(__file__).resolve().parents[3]
+from tests import checkout
 
 FAKE_ACTION = """
 import json
 import os
-from ansible.plugins.action import ActionBase
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 
 
-class ActionModule(ActionBase):
-    def run(self, tmp=None, task_vars=None):
+class ActionModule(_base.Action):
+    def perform(self, task_vars):
         with open(os.environ["APPLIED"], "w") as applied:
             json.dump(self._task.args.get("objects", []), applied)
         return {"changed": True}
@@ -56,10 +54,12 @@ COMMON = {
         "batch": {
             "network": "10.0.2.0/24",
             "maximum": "5",
+            "labels": {"gpu": "a100"},
             "settings": {
                 "container_runtime_name": "docker",
                 "workers_kubelet_config": {"maxPods": 20},
                 "node_keep_swap": "yes",
+                "node_probe": "yes",
             },
         },
         "private": {
@@ -71,19 +71,31 @@ COMMON = {
 }
 
 
-def link(source, target, *, skip):
-    target.mkdir(parents=True, exist_ok=True)
-    for path in source.iterdir():
-        if path.name not in (skip, "collections"):
-            (target / path.name).symlink_to(path)
+NEW_OPTION = """
+PACKAGES += (Package(name="probe", version="1.0.0", components=(Component(name="probe", kinds=("node_probe",)),)),)
+"""
+
+
+def with_new_option(folder):
+    """A checkout with the edits that add an optional component, and with a setting that depends on a label."""
+    collection = checkout.copy(folder)
+    checkout.append(collection, "plugins/module_utils/_component_table.py", NEW_OPTION)
+    checkout.append(
+        collection, "roles/node/templates/probe.service.j2", "[Service]\nExecStart={{ cluster_topology.binaries.probe }}/probe\n"
+    )
+    checkout.append(collection, "roles/node/defaults/main.yml", "node_probe: false\n")
+    declared = "      node_probe: {type: bool, default: false, description: [Whether it runs.]}\n      node_logs:\n"
+    checkout.edit(collection, "roles/node/meta/argument_specs.yml", "      node_logs:\n", declared)
+    driver = "cgroupDriver: \"{{ 'cgroupfs' if __workers_self.labels.gpu | default('') else 'systemd' }}\""
+    checkout.edit(collection, "roles/workers/vars/main/flags.yml", "cgroupDriver: systemd", driver)
+    return collection
 
 
 def run(folder, common):
-    collection = folder / "ansible_collections/quorate/kubernetes"
-    link(ROOT, collection, skip="plugins")
-    link(ROOT / "plugins", collection / "plugins", skip="action")
-    link(ROOT / "plugins/action", collection / "plugins/action", skip="manifests.py")
+    collection = with_new_option(folder / "checkout")
     (collection / "plugins/action/manifests.py").write_text(FAKE_ACTION)
+    (probe := folder / "programs/probe/1.0.0/amd64/probe").parent.mkdir(parents=True)
+    probe.write_text("probe")
     target = _plan.Target(None, _component_table.versions("1.37"), "amd64", "/opt", images=True)
     for artifact in _plan.expand(_component_table.artifacts(), target):
         (folder / "programs" / artifact.key).parent.mkdir(parents=True, exist_ok=True)
@@ -99,7 +111,11 @@ def run(folder, common):
     (folder / "inventory/hosts.yml").write_text(yaml.safe_dump(groups))
     (folder / "play.yml").write_text(PLAYBOOK)
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
-    environment |= {"ANSIBLE_COLLECTIONS_PATH": str(folder), "ANSIBLE_NOCOLOR": "1", "APPLIED": str(folder / "applied.json")}
+    environment |= {
+        "ANSIBLE_COLLECTIONS_PATH": str(collection / "collections"),
+        "ANSIBLE_NOCOLOR": "1",
+        "APPLIED": str(folder / "applied.json"),
+    }
     command = [sys.executable, "-m", "ansible", "playbook", "-vvv", "--diff", "-i", "inventory/hosts.yml", "--limit=m1", "play.yml"]
     done = subprocess.run(command, env=environment, cwd=folder, capture_output=True, text=True, timeout=900, check=False)
     return done.returncode, done.stdout + done.stderr
@@ -131,7 +147,7 @@ def test_machine_gets_the_variables_of_all_and_its_own_values(published):
     assert (proxy["hostnameOverride"], proxy["mode"]) == ("123", "iptables")
     assert "--node-ip=10.0.1.7" in files["/etc/systemd/system/kubelet.service"]
     assert "192.0.2.1:6443" in files["/etc/kubernetes/load-balancer/haproxy.cfg"]
-    assert [path for path, text in files.items() if "@NODE" in text or "@POOL" in text or "swappiness" in text] == []
+    assert [path for path, text in files.items() if "@NODE" in text or "quorate-mark" in text or "swappiness" in text] == []
 
 
 def test_settings_apply_to_their_pool_only(published):
@@ -144,6 +160,27 @@ def test_settings_apply_to_their_pool_only(published):
     programs = json.loads(published[2]["quorate-pool-batch"]["definition.json"])["programs"]["amd64"]["files"]
     assert "https://mirror.example.com/k8s/docker/29.8.1/amd64/dockerd" in [one["url"] for one in programs]
     assert [one["path"] for one in programs if "kube-apiserver" in one["path"] or len(one["sha256"]) != 64] == []
+
+
+def test_pool_installs_a_new_option_of_the_table_if_its_settings_turn_it_on(published):
+    definitions = [json.loads(published[2][f"quorate-pool-{pool}"]["definition.json"]) for pool in ("batch", "web")]
+    programs = [[file["path"] for file in one["programs"]["amd64"]["files"]] for one in definitions]
+    assert ["/opt/quorate/probe/1.0.0/probe" in paths for paths in programs] == [True, False]
+    assert ["/etc/systemd/system/probe.service" in files_of(published, pool) for pool in ("batch", "web")] == [True, False]
+
+
+def test_roles_see_the_labels_of_a_pool(published):
+    configs = [yaml.safe_load(files_of(published, pool)["/etc/kubernetes/kubelet/config.yaml"]) for pool in ("batch", "web")]
+    assert [one["cgroupDriver"] for one in configs] == ["cgroupfs", "systemd"]
+
+
+@pytest.mark.long
+def test_default_does_not_hide_a_fact_that_no_machine_has_yet(tmp_path):
+    config = {"maxPods": "{{ 200 if ansible_facts.host_observation.kernel.memory | default(0) > 2**34 else 50 }}"}
+    code, output = run(tmp_path, {**COMMON, "workers_kubelet_config": config})
+    assert code
+    assert "reads ansible_facts.host_observation.kernel.memory in a variable" in " ".join(output.split())
+    assert "Secret" not in {one["kind"] for one in json.loads((tmp_path / "applied.json").read_text())}
 
 
 def test_user_data_has_the_token_and_no_output_has(published):

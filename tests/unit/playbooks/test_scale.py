@@ -8,6 +8,7 @@ import shutil
 
 import pytest
 
+from tests import checkout
 from tests.bench.played.cluster import Cluster
 
 WORKERS = 10
@@ -51,6 +52,10 @@ def edit(cluster, name, change):
 def test_worker_without_changes_has_one_task(cluster):
     cluster.variables["workers_ready_timeout"] = "{{ 100 + 80 }}"
     cluster.groups["workers"]["w0003"]["workers_drain"] = True
+    cluster.variables["cluster_state_directory"] = str(cluster.folder / "state")
+    (cluster.folder / "state").mkdir()
+    for path in cluster.inventory.iterdir():
+        path.rename(cluster.folder / "state" / path.name)
     run = cluster.playbook("site").ok()
     assert run.changed == []
     # No other worker is like this one, so the tasks of the roles compare it, and agree.
@@ -73,6 +78,50 @@ def test_each_difference_of_a_single_worker_is_found(cluster):
     run = cluster.playbook("site", "--check", "--limit=workers").ok()
     assert run.changed == [f"w000{number}" for number in range(1, 8)]
     assert [tasks(run)[name] for name in ("w0008", "w0009", "w0010")] == [1, 1, 1]
+
+
+NEW_READS = """cgroupDriver: >-
+    {{ 'cgroupfs' if __workers_self.labels.gpu | default('')
+    or ansible_facts.host_observation.platform.kernel == '6.6.0' else 'systemd' }}"""
+WITHOUT_ALIKE = """
+_unchanged = unchanged
+
+
+def unchanged(*arguments, **keywords):
+    with open({path!r}, "w") as file:
+        json.dump(sorted(_unchanged(*arguments, **keywords)), file)
+    return set()
+"""
+
+
+def test_alike_workers_agree_with_the_tasks_whatever_the_roles_read(cluster, tmp_path):
+    """A role reads further keys, and nothing else is edited. The stand-in gives its verdict, and then the tasks compare all workers."""
+    cluster.collection = checkout.copy(tmp_path / "checkout")
+    checkout.edit(cluster.collection, "roles/workers/vars/main/flags.yml", "cgroupDriver: systemd", NEW_READS)
+    checkout.append(cluster.collection, "plugins/plugin_utils/_definitions/_alike.py", WITHOUT_ALIKE.format(path=str(tmp_path / "verdict")))
+    workers = cluster.groups["workers"]
+    # The first worker is the model of the first stand-in, which stops reading at the label.
+    workers["w0001"]["node_labels"] = workers["w0002"]["node_labels"] = {"gpu": "a100"}
+    workers["w0003"]["node_taints"] = ["dedicated=batch:NoSchedule"]
+    workers["w0010"]["node_labels"] = {"rack": "7"}
+    reported = {
+        "w0004": ("platform", {"kernel": "6.6.0"}),
+        "w0005": ("commands", {"haproxy": "/opt/haproxy"}),
+        "w0006": ("probes", {"/etc/NetworkManager": "filled"}),
+        "w0007": ("system", {"resolver": {"path": "/run/resolv.conf", "loopback": ""}}),
+        "w0008": ("kernel", {"modules": False}),
+        "w0010": ("platform", {"python": "3.9.2"}),
+    }
+
+    def report(name, module, _arguments, answer):
+        if module == "host_facts" and name in reported:
+            answer["ansible_facts"]["host_observation"][reported[name][0]].update(reported[name][1])
+
+    cluster.watch = report
+    by_tasks = set(workers).difference(cluster.playbook("site", "--check").ok().changed)
+    # A component that a kernel without modules does not need stays as it is. This worker is like no other, so only the tasks can tell.
+    assert by_tasks == {"w0008", "w0009", "w0010"}
+    assert json.loads((tmp_path / "verdict").read_text()) == ["w0009", "w0010"]
 
 
 def test_setting_of_another_role_reaches_the_workers(cluster):

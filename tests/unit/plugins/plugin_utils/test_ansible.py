@@ -20,6 +20,17 @@ IMPORT = "import json\nfrom ansible_collections.quorate.kubernetes.plugins.plugi
 ACTION = """
 from ansible.plugins.action import ActionBase
 
+def lazily_read(action):
+    read = []
+
+    class Letters(_ansible.LazyMapping):
+        __getitem__ = lambda self, key: read.append(key) or key.upper()
+        __iter__ = lambda self: iter("ab")
+        __len__ = lambda self: 2
+
+    templar = _ansible.templar_with(action._templar, available_variables={"outer": {"letters": Letters()}})
+    return [templar.template(_ansible.trusted("{{ outer.letters.b }}")), read]
+
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
         line = _ansible.command_line()
@@ -29,6 +40,8 @@ class ActionModule(ActionBase):
             "line": {name: line[name] for name in ("args", "inventory", "subset", "check", "start_at_task")},
             "settings": [_ansible.setting(name) for name in ("INVENTORY_IGNORE_PATTERNS", "COLOR_OK", "NO_SUCH_SETTING")],
             "facts": sorted(_ansible.fact_names(task_vars["hostvars"], task_vars["inventory_hostname"])),
+            "fact": _ansible.fact(task_vars["hostvars"], task_vars["inventory_hostname"], "x"),
+            "lazy": lazily_read(self),
             "other": _ansible.other_action(self, "ansible.builtin.fail", module="fail", arguments={"msg": "hello"}).run(task_vars=task_vars)["msg"],
             "extra": list(_ansible.extra_names(task_vars["hostvars"])),
             "play": sorted(_ansible.play_names(self)),
@@ -104,6 +117,14 @@ def test_raw_variables_are_not_evaluated(seen: Any) -> None:
 
 def test_facts_have_their_full_names(seen: Any) -> None:
     assert [one["facts"] for one in seen["results"]] == [[], ["ansible_x", "x"]] * 2
+
+
+def test_single_fact(seen: Any) -> None:
+    assert [one["fact"] for one in seen["results"]] == [None, 1] * 2
+
+
+def test_only_named_keys_of_a_lazy_mapping_are_read(seen: Any) -> None:
+    assert seen["results"][0]["lazy"] == ["B", ["b"]]
 
 
 def test_origins_of_variables(seen: Any) -> None:

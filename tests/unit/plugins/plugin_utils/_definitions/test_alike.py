@@ -1,25 +1,70 @@
-"""Workers count as alike only if they agree in all that their roles read. tests/unit/playbooks/test_scale.py has whole runs."""
+"""What the stand-in of alike workers knows. tests/unit/playbooks/test_scale.py holds its verdict against that of the tasks."""
 
 from __future__ import annotations
 
-import re
+from types import SimpleNamespace
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _alike
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._templates import ROLES
-from tests.bench.played.host import Host
+import pytest
 
-OF_WORKERS = ("artifacts", "container_runtime", "flannel", "load_balancer", "log_shipper", "monitoring", "node", "pki", "workers")
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _alike, _stand_in
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
+from tests.templating import templar_with
+
+TOPOLOGY = {
+    "directory": "/state",
+    "inventory_directory": "/inventory",
+    "domain": "cluster.local",
+    "masters": ["m1"],
+    "workers": ["w1", "w2"],
+    "hosts": {"m1": {"address": "192.0.2.1"}},
+}
+ENTRY = {"name": "w1", "address": "192.0.2.2", "address_ipv6": "", "labels": {}, "zone": "a"}
 
 
-def test_each_part_of_the_observation_that_a_definition_reads_is_a_trait(tmp_path):
-    """With the filter default, a missing part would be no error, and a worker that needs a change would count as unchanged."""
-    observed = Host.create(tmp_path, "w1", "192.0.2.1").host_facts({"commands": ["haproxy"]})["ansible_facts"]["host_observation"]
-    files = [path for role in OF_WORKERS for part in ("defaults", "vars", "templates") for path in (ROLES / role / part).rglob("*.*")]
-    files.remove(ROLES / "load_balancer/vars/main/virtual_address.yml")  # of masters
-    read = {path for file in files for path in re.findall(r"host_observation\.([\w.]+)", file.read_text())}
-    assert "system.resolver.path" in read
-    for path in read:
-        traits = _alike._read_by_roles(observed)
-        for key in path.split("."):
-            assert key in traits, path
-            traits = traits[key]
+def evaluate(expression, **observation):
+    """The value for the first of two workers, and the paths of what it has read. Only the second has the variable rack."""
+    workers = [_alike.Worker("w1", ENTRY, observation, ("node_labels",)), _alike.Worker("w2", ENTRY, observation, ("rack",))]
+    action, questions = SimpleNamespace(_templar=templar_with({})), set()
+    task_vars = {"cluster_topology": TOPOLOGY, "ansible_check_mode": False}
+    stand_in = _alike.stand_in_for(action, task_vars, workers, settings={"workers_drain_timeout": "5m"}, questions=questions)
+    return stand_in.value(expression), {".".join(one.path) for one in questions if one.path[1:]}
+
+
+@pytest.mark.parametrize(
+    ("expression", "value", "read"),
+    [
+        ("__workers_self.labels.gpu | default('none')", "none", {"entry.labels", "entry.labels.gpu"}),
+        ("__workers_self.zone", "a", {"entry.zone"}),
+        ("cluster_topology.hosts[inventory_hostname].address", _alike.MARKS["address"], {"entry.address"}),
+        ("ansible_facts.host_observation.new is defined", False, {"observation.new"}),
+        ("cluster_topology.hosts.m1.address ~ cluster_topology.domain", "192.0.2.1cluster.local", set()),
+        ("workers_drain_timeout", "5m", set()),
+        ("pki_directory", "/state/pki", set()),
+        ("of_no_host | default('none')", "none", set()),
+    ],
+)
+def test_what_is_read_of_the_model_is_noted(expression, value, read):
+    assert evaluate(expression) == (value, read)
+
+
+@pytest.mark.parametrize(
+    "expression",
+    [
+        "rack | default(0)",
+        "rack is defined",
+        "node_labels.gpu | default('')",
+        "ansible_check_mode | default(false)",
+        "ansible_facts.distribution | default('')",
+        "inventory_hostname in cluster_topology.workers | default([])",
+        "cluster_topology.hosts.w2 | default({})",
+        "cluster_topology.hosts | length",
+    ],
+)
+def test_default_does_not_hide_what_it_lacks(expression):
+    with pytest.raises(_stand_in.Unknown):
+        evaluate(expression)
+
+
+def test_expression_from_a_host_is_not_evaluated():
+    with pytest.raises(_expressions.ExpressionError, match="reported an expression"):
+        evaluate("ansible_facts.host_observation.path", path="{{ 6 * 7 }}")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
 
 import pytest
@@ -38,3 +39,10 @@ def test_only_those_that_run_it_have_its_rights(of_pools, groups):
     role, binding = _standalone.access(of_pools=of_pools)
     assert role["rules"] == [{"apiGroups": [""], "resources": ["services"], "verbs": ["list", "watch"]}]
     assert [one["name"] for one in binding.get("subjects", ())] == groups
+
+
+def test_pools_have_the_rights_of_an_option(monkeypatch):
+    option = dataclasses.replace(PROBE, kinds=("node_probe",))
+    monkeypatch.setattr(_component_table, "PACKAGES", (_component_table.Package("probe", components=(option,)),))
+    _role, binding = _standalone.access(of_pools=["node"])
+    assert "system:nodes" in [one["name"] for one in binding["subjects"]]
