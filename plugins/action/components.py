@@ -86,13 +86,14 @@ class ActionModule(_host_action.HostAction):
         arguments = _options.Components.for_module(self._task.args)
         result: dict[str, Any] = self._execute_module("quorate.kubernetes.components", module_args=arguments, task_vars=task_vars)
         actions, reasons = _progress.actions(result.get("actions"), components), _progress.reasons(result.get("reasons"), components)
-        before, returned = _observation.current(task_vars), result.get("observation") or {}
+        before, returned = _observation.current(task_vars), _observation.returned(result)
         if result.get("changed") and returned:
             # A first start is no restart.
             first = [name for name, action in actions.items() if action == _plan.START and before and name not in before["components"]]
             restarts = {name: one for name, one in (returned.get("restarts") or {}).items() if name not in first}
             # A restart can change the Node object and the state of applied objects, so these facts are no longer valid.
-            returned = result["observation"] = {**returned, "restarts": restarts, "node": None, "objects": None}
+            returned = {**returned, "restarts": restarts, "node": None, "objects": None}
+            result["observation"] = returned
         if apply and ("reasons" in result or not result.get("failed")):
             self.notes.changes.clear()
             _note(self.notes, components, actions=actions, reasons=reasons, downtimes=_restarts.downtimes(returned, before))

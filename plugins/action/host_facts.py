@@ -11,7 +11,8 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups, _host_action, _new_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _observation_options
@@ -20,7 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide
 
 
-def groups(observation: Mapping[str, Any], *, versions: Mapping[str, str], kinds: Collection[str]) -> list[str]:
+def groups(observation: Observation, *, versions: Mapping[str, str], kinds: Collection[str]) -> list[str]:
     """Groups that a host joins because of its facts.
 
     Args:
@@ -53,12 +54,13 @@ class ActionModule(_host_action.HostAction):
         sent_at = time.time()
         result = self._execute_module("quorate.kubernetes.host_facts", module_args=arguments, task_vars=task_vars)
         received_at = time.time()
-        observation = (result.get("ansible_facts") or {}).get(_observation.FACT)
-        if observation:
-            hosts = (task_vars.get("cluster_topology") or {}).get("hosts") or {}
-            kinds = (hosts.get(task_vars["inventory_hostname"]) or {}).get("kinds") or ()
+        report = (result.get("ansible_facts") or {}).get(_observation.FACT)
+        if report:
+            host = _cluster_topology.hosts_of(task_vars).get(task_vars["inventory_hostname"])
+            kinds = host.get("kinds", []) if host else []
             # The host read its clock between these two times.
-            clock = observation.pop("clock")
+            clock = report.pop("clock")
+            observation: Observation = report
             observation["run"] = _observation.run_of(task_vars)
             if purpose:
                 _new_hosts.observed(self.notes.task.host, is_empty=not observation.get("components"))
@@ -74,4 +76,6 @@ class ActionModule(_host_action.HostAction):
             expression = f"{{{{ {name}{' | quorate.kubernetes.as_mapping' * (name == 'node_packages')} }}}}"
             return self._templar.template(_ansible.trusted(expression)) if name in task_vars else None
 
-        return dict(plain(_observation_options.PURPOSES[purpose](task_vars["cluster_topology"], task_vars["inventory_hostname"], setting)))
+        return dict(
+            plain(_observation_options.PURPOSES[purpose](_cluster_topology.of(task_vars), task_vars["inventory_hostname"], setting))
+        )

@@ -8,7 +8,9 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any, ClassVar
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _host_plans
@@ -19,9 +21,7 @@ RETURNING = "etcd_returning"
 """Group of the etcd hosts that have data of this cluster but are down."""
 
 
-def steps(
-    topology: Mapping[str, Any], hostvars: Mapping[str, Any], *, returning: Collection[str], drain: bool
-) -> list[_rollout_plan.RolloutStep]:
+def steps(topology: Topology, hostvars: Mapping[str, Any], *, returning: Collection[str], drain: bool) -> list[_rollout_plan.RolloutStep]:
     """The order, from the plans and query results that earlier tasks registered. C(drain) says whether the playbook drains nodes."""
     plans = {
         name: _host_plans.plan({key: hostvars[name].get(key) or {} for key in RESULTS}, one, kinds=topology["hosts"][name]["kinds"])
@@ -38,7 +38,7 @@ class ActionModule(_base.LocalAction):
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         returning = task_vars["groups"].get(RETURNING, ())
-        found = steps(task_vars["cluster_topology"], task_vars["hostvars"], returning=returning, drain=arguments["drain"])
+        found = steps(_cluster_topology.of(task_vars), task_vars["hostvars"], returning=returning, drain=arguments["drain"])
         order = _decide.order(found, nodes=(), starts_masters=False)
         for step in order.steps:
             self._display.display(step["text"])

@@ -10,8 +10,9 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _host_plans, _model, _plan_file, _run_plan, _steps, _verify
@@ -39,7 +40,7 @@ TAGS = (
 )
 
 
-def missing(plan: _model.Plan, topology: Mapping[str, Any], hostvars: Mapping[str, Any]) -> dict[str, list[str]]:
+def missing(plan: _model.Plan, topology: Topology, hostvars: Mapping[str, Any]) -> dict[str, list[str]]:
     """The steps of each host that the run has not done."""
     found = {}
     for name in plan.changes.verify:
@@ -97,7 +98,7 @@ class ActionModule(_base.LocalAction):
             raise _base.Refused(NO_PLAN)
         changes = dataclasses.replace(plan.changes, verify=_run_plan.remaining(plan.changes.verify, task_vars))
         plan = dataclasses.replace(plan, changes=changes)
-        if steps := missing(plan, task_vars["cluster_topology"], task_vars["hostvars"]):
+        if steps := missing(plan, _cluster_topology.of(task_vars), task_vars["hostvars"]):
             raise _base.Refused(_verify.report(steps))
         # Something else may change objects and labels at any time, so this is no error.
         planned = {step.name for step in _steps.comparisons()}

@@ -12,7 +12,8 @@ from typing import Any, ClassVar
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _alike
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _identity
@@ -33,7 +34,7 @@ class Run:
         self._arguments = arguments
         self._task_vars = task_vars
         self._check_mode = action._task.check_mode
-        self._topology = task_vars["cluster_topology"]
+        self._topology = _cluster_topology.of(task_vars)
         self._hostvars = task_vars["hostvars"]
 
     def cluster(self, _former: _model.Plan) -> _model.Plan:
@@ -58,7 +59,7 @@ class Run:
             plan, survey=survey, programs=_model.Programs(), changes=_model.Changes(), order=_model.Order(), decided=decided
         )
 
-    def _identify(self, observations: Mapping[str, Mapping[str, Any]]) -> Mapping[str, str]:
+    def _identify(self, observations: Mapping[str, Observation]) -> Mapping[str, str]:
         """The addresses that the topology lacks. Raises L(Refused) if one is not clear, or if a machine is another host of the inventory."""
         identities = {name: _identity.of(one) for name, one in observations.items()}
         confusions = list(_identity.confusions({**self._topology["leaving"], **self._topology["hosts"]}, identities))
@@ -138,7 +139,7 @@ class Run:
         control_planes = {name: self._result(name, _host_plans.CONTROL_PLANE)["actions"] for name, one in observed.items() if one}
         decided = self._arguments["healing"]
         members = _observation.of_hosts(plan.cluster.etcd, self._hostvars, run=self._topology["run"]).values()
-        has_events = any((one.get("etcd_events") or {}).get("quorum") for one in members if one)
+        has_events = any(map(_decide.has_events_quorum, members))
         replacement = _decide.replacement(
             self._topology, control_planes, voters=decided["voters"], resumes=decided["resumes"], has_events=has_events
         )

@@ -207,6 +207,12 @@ def find(variables: Mapping[str, Any]) -> Topology | None:
     return of(variables) if variables.get(FACT) else None
 
 
+def hosts_of(variables: Mapping[str, Any]) -> dict[str, Host]:
+    """The hosts of the cluster. A play without the role cluster has none."""
+    topology = find(variables)
+    return topology.get("hosts") or {} if topology else {}
+
+
 def copy_of(variables: Mapping[str, Any]) -> Topology:
     """Like L(of), without the types of Ansible."""
     return cast(Topology, plain(of(variables)))

@@ -17,7 +17,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import UNCHANGED
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
@@ -81,7 +81,7 @@ def _differs(action: _base.Action, step: _steps.Step, given: Mapping[str, Any]) 
             results[call.register] = result = _result(action, call.module, arguments, dict(evaluator.given()))
             if _has_findings(result):
                 return True
-    kinds = given["cluster_topology"]["hosts"][given["inventory_hostname"]]["kinds"]
+    kinds = _cluster_topology.of(given)["hosts"][given["inventory_hostname"]]["kinds"]
     return step.registers not in results or _host_plans.plan(results, _observation.current(given), kinds=kinds) != HostPlan()
 
 

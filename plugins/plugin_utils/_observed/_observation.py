@@ -49,6 +49,11 @@ def registered(hostvars: Mapping[str, Any], names: Iterable[str], variable: str,
     return next((result for result in results if key in result), {})
 
 
+def returned(result: Mapping[str, Any]) -> Sections:
+    """The sections that a module has returned, which HostAction has validated."""
+    return cast(Sections, result.get("observation") or {})
+
+
 def problem(result: Mapping[str, Any]) -> str:
     """Why the returned fact, or a returned part of it, has an invalid form. Empty if it is valid."""
     whole = (result.get("ansible_facts") or {}).get(FACT)
@@ -74,7 +79,6 @@ def merged(observation: Observation, part: Sections) -> Observation:
 
 def with_updated_facts(result: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
     """The result of a module, with the fact updated from the observation that the module returned."""
-    part = result.get("observation")
-    if not part:
+    if not (part := returned(result)):
         return dict(result)
     return {**result, "ansible_facts": {FACT: merged(current(task_vars), part)}}

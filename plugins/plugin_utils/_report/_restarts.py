@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterable, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation, Sections
 
 SHOWN_HOSTS = 10
 
@@ -41,9 +41,9 @@ def restarts(observations: Mapping[str, Observation]) -> list[Restart]:
     return sorted(found, key=lambda restart: (restart.at, restart.host, restart.component))
 
 
-def downtimes(returned: Mapping[str, Any], observation: Mapping[str, Any]) -> dict[str, tuple[float, float]]:
+def downtimes(returned: Sections, observation: Observation) -> dict[str, tuple[float, float]]:
     """Start and length of each restart in the observation that a module has returned. The other one is the fact of its host."""
-    found = restarts({"": {"restarts": returned.get("restarts"), "clock_skew": observation.get("clock_skew")}})
+    found = restarts({"": {"restarts": returned.get("restarts", {}), "clock_skew": observation.get("clock_skew", 0.0)}})
     return {one.component: (one.at, one.seconds) for one in found}
 
 

@@ -10,8 +10,10 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import RESTART, START, UNCHANGED, host_action
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._bootstrap_plan import BOOTSTRAP
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS, LEAVING, LEAVING_ETCD
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _pool_secrets
@@ -24,9 +26,6 @@ SHOWN_STEPS = 50
 ASKED_WORKERS = 3
 LEFT_OUT_SHARE = 10
 """A run goes on without one in so many workers. If more fail, the cause is likely one that all have."""
-
-Topology = Mapping[str, Any]
-Observation = Mapping[str, Any]
 
 
 def begin(topology: Topology, groups: Mapping[str, Sequence[str]], playbook: _model.Playbook) -> _model.Plan:
@@ -82,12 +81,17 @@ def runs_other_version(observation: Observation, versions: Mapping[str, str]) ->
 
 
 def has_quorum(observation: Observation) -> bool:
-    return bool((observation.get("etcd") or {}).get("quorum"))
+    etcd = observation.get("etcd")
+    return bool(etcd and etcd.get("quorum"))
+
+
+def has_events_quorum(observation: Observation) -> bool:
+    return bool(observation.get("etcd_events", {}).get("quorum"))
 
 
 def has_reboot_record(observation: Observation) -> bool:
-    reboot = observation.get("reboot") or {}
-    return bool(reboot.get("planned") or reboot.get("rebooted"))
+    reboot = observation.get("reboot")
+    return bool(reboot and (reboot.get("planned") or reboot.get("rebooted")))
 
 
 def survey(topology: Topology, observations: Mapping[str, Observation], *, connected: Collection[str] = ()) -> _model.Survey:
@@ -129,7 +133,7 @@ def survey(topology: Topology, observations: Mapping[str, Observation], *, conne
         with_options=[name for name in members if _has_options(topology, name, observations[name])],
         # An API server that the run does not restart would still need it.
         with_events=events or (former_events if masters == list(topology["masters"]) else []),
-        running_events=[name for name in events if (observations[name].get("etcd_events") or {}).get("quorum")],
+        running_events=[name for name in events if has_events_quorum(observations[name])],
         former_events=former_events,
         reboot_interrupted=[name for name, one in observations.items() if has_reboot_record(one)],
         # Otherwise new machines could get a kubelet that is newer than an API server, or the address of a master that does not run yet.
@@ -147,10 +151,11 @@ def without_unchanged(found: _model.Survey, unchanged: Collection[str]) -> _mode
 
 
 def _serves_api(observation: Observation) -> bool:
-    return bool(observation["components"].get(_rollout_plan.API_SERVER, {}).get("unit", {}).get("active") == "active")
+    server = observation["components"].get(_rollout_plan.API_SERVER)
+    return bool(server and server.get("unit", {}).get("active") == "active")
 
 
-def _needs_preparation(host: Mapping[str, Any], observation: Observation) -> bool:
+def _needs_preparation(host: Host, observation: Observation) -> bool:
     of_others = observation["system"]["firewall"] == "ufw" or _fitness.needs_apparmor_parser(observation, kinds=host["kinds"])
     return lacks_command(observation) or runs_firewalld(observation) or of_others
 

@@ -13,9 +13,11 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import RESTART, UNCHANGED
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._node_plan import CORDONED_BY
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
@@ -54,11 +56,12 @@ def result(host: str, variables: Mapping[str, Any], name: str) -> Mapping[str, A
     return found
 
 
-def plan(results: Mapping[str, Mapping[str, Any]], observation: Mapping[str, Any], *, kinds: Collection[str]) -> HostPlan:
+def plan(results: Mapping[str, Mapping[str, Any]], observation: Observation, *, kinds: Collection[str]) -> HostPlan:
     """The plan of a host, from the results of the comparisons that apply to it."""
     etcd, node = results.get(ETCD, {}), results.get(NODE, {}).get("actions") or {}
     reasons = results.get(REBOOT, {}).get("reasons") or ()
-    renumbers = one_line((observation.get("pod_network") or {}).get("stale", "")) if NODE in results else ""
+    pods, reboot = observation.get("pod_network"), observation.get("reboot")
+    renumbers = one_line(pods.get("stale", "")) if pods and NODE in results else ""
     events = results.get(EVENTS, {}).get("action", UNCHANGED)
     network = [] if _component_table.OWN_NETWORK in kinds else _component_table.of_pod_network()
     return HostPlan(
@@ -76,12 +79,13 @@ def plan(results: Mapping[str, Mapping[str, Any]], observation: Mapping[str, Any
         cordoned="node" in kinds and _is_cordoned(observation.get("node") or {}),
         reboot="; ".join(reasons),
         boot=boot(observation) if reasons else "",
-        rebooted=bool((observation.get("reboot") or {}).get("rebooted")),
+        rebooted=bool(reboot and reboot.get("rebooted")),
     )
 
 
-def boot(observation: Mapping[str, Any]) -> str:
-    return str((observation.get("reboot") or {}).get("boot", ""))
+def boot(observation: Observation) -> str:
+    reboot = observation.get("reboot")
+    return str(reboot.get("boot", "")) if reboot else ""
 
 
 def _is_cordoned(node: Mapping[str, Any]) -> bool:
@@ -89,9 +93,7 @@ def _is_cordoned(node: Mapping[str, Any]) -> bool:
     return bool(node and node["spec"].get("unschedulable") and CORDONED_BY in (node["metadata"].get("annotations") or {}))
 
 
-def with_drains(
-    topology: Mapping[str, Any], hostvars: Mapping[str, Any], plans: Mapping[str, HostPlan], *, drain: bool
-) -> dict[str, HostPlan]:
+def with_drains(topology: Topology, hostvars: Mapping[str, Any], plans: Mapping[str, HostPlan], *, drain: bool) -> dict[str, HostPlan]:
     """The plans, with the setting of each interrupted node that says whether it is drained."""
     nodes = set(topology["nodes"])
     return {
@@ -111,7 +113,7 @@ def is_drained(variables: Mapping[str, Any], *, drain: bool) -> bool:
 
 
 def steps(
-    topology: Mapping[str, Any], hostvars: Mapping[str, Any], plans: Mapping[str, HostPlan], *, returning: Collection[str]
+    topology: Topology, hostvars: Mapping[str, Any], plans: Mapping[str, HostPlan], *, returning: Collection[str]
 ) -> list[_rollout_plan.RolloutStep]:
     """The order of the plans. It depends on the leaders, if etcd and the API have named them."""
     names = [*plans, *topology["masters"], *topology["etcd"]]
@@ -132,10 +134,10 @@ def steps(
     return _rollout_plan.steps(plans, cluster)
 
 
-def _down(observations: Mapping[str, Mapping[str, Any]]) -> set[tuple[str, str]]:
+def _down(observations: Mapping[str, Observation]) -> set[tuple[str, str]]:
     return {
         (host, name)
         for host, observation in observations.items()
         for name, component in observation["components"].items()
-        if (component.get("unit") or {}).get("active") != "active"
+        if component.get("unit", {}).get("active") != "active"
     }
