@@ -236,10 +236,7 @@ executions:
   type: int
 """
 
-import contextlib
-import dataclasses
-import time
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
@@ -248,6 +245,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     _cloud_plan,
     _drain_apply,
     _drain_plan,
+    _node_apply,
+    _node_drain,
     _node_plan,
 )
 
@@ -287,209 +286,80 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
 }
 
 START_SECONDS = 60.0
-POLL_SECONDS = 0.25
-LONGEST_PAUSE = 5.0
-FEW = 3
-"""Up to so many nodes are read one by one, and more with a list."""
 
 
-class Nodes:
-    """Node objects of a cluster, and the changes that were made to them."""
+def present(nodes: _node_apply.Nodes) -> dict[str, Any]:
+    """Set labels, annotations and taints, and wait for the nodes."""
+    reasons: dict[str, str] = {}
 
-    def __init__(self, client: _client.Client, parameters: Mapping[str, Any]) -> None:
-        self._client = client
-        self._options = parameters
-        self._wanted = _node_plan.all_wanted(parameters)
-        self._timeout = _client.wait_part(parameters)[0]
-        self._done: list[_node_plan.Change] = []
+    def pending() -> list[str]:
+        live = nodes.change_registered()
+        missing = [want.name for want in nodes.wanted if want.name not in live]
+        named = dict.fromkeys([*missing, *nodes.options["wait_ready"]])
+        reasons.clear()
+        reasons.update({name: line for name in named for line in _node_plan.not_ready([name], live, version=nodes.options["wait_version"])})
+        return list(reasons.values())
 
-    def planned(self) -> dict[str, Any]:
-        """The result of the module in check mode."""
-        state, nodes = self._options["state"], self._live()
-        if state != "drained":
-            return _node_plan.report(self._changes(nodes))
-        draining = self._new_draining()
-        chosen, decisions = self._to_drain(nodes, draining)
-        evicted = [decision for decision in decisions if decision.action == _drain_plan.EVICT]
-        result = _node_plan.report(self._changes(nodes), pods=[decision.pod for decision in evicted])
-        return {
-            **result,
-            "left": _drain_plan.ignored_pods(decisions),
-            "daemonset_pods": draining.daemonset_pods(chosen),
-            "blocked": draining.blocked(chosen, evicted),
-        }
+    return {**nodes.result(nodes.wait(pending)), "not_ready": reasons}
 
-    def present(self) -> dict[str, Any]:
-        """Set labels, annotations and taints, and wait for the nodes."""
 
-        reasons: dict[str, str] = {}
+def cordoned(nodes: _node_apply.Nodes) -> dict[str, Any]:
+    nodes.change()
+    return nodes.result()
 
-        def pending() -> list[str]:
-            nodes = self._live()
-            self._apply(change for change in self._changes(nodes) if change.before is not None)
-            missing = [want.name for want in self._wanted if want.name not in nodes]
-            named = dict.fromkeys([*missing, *self._options["wait_ready"]])
-            reasons.clear()
-            reasons.update(
-                {name: line for name in named for line in _node_plan.not_ready([name], nodes, version=self._options["wait_version"])}
-            )
-            return list(reasons.values())
 
-        return {**self._result(self._wait(pending)), "not_ready": reasons}
+def uncordoned(nodes: _node_apply.Nodes) -> dict[str, Any]:
+    """Uncordon the nodes, once the nodes and pods that are waited for are ready."""
+    names, pods, rebooted = (nodes.options[name] for name in ("wait_ready", "wait_pods", "wait_pods_since"))
 
-    def cordoned(self) -> dict[str, Any]:
-        """Cordon the nodes."""
-        self._apply(self._changes(self._live()))
-        return self._result([])
+    def pending() -> list[str]:
+        lines = _node_plan.not_ready(names, nodes.live(), version=nodes.options["wait_version"], since=nodes.options["wait_since"])
+        return lines or (_drain_plan.not_ready_again(pods, _drain_apply.pods_on(nodes.client, names), since=rebooted) if pods else [])
 
-    def uncordoned(self) -> dict[str, Any]:
-        """Uncordon the nodes, once the nodes and pods that are waited for are ready."""
+    waiting = nodes.wait(pending)
+    if not waiting:
+        nodes.change()
+    return nodes.result(waiting)
 
-        names, pods, rebooted = (self._options[name] for name in ("wait_ready", "wait_pods", "wait_pods_since"))
 
-        def pending() -> list[str]:
-            lines = _node_plan.not_ready(names, self._live(), version=self._options["wait_version"], since=self._options["wait_since"])
-            return lines or (_drain_plan.not_ready_again(pods, _drain_apply.pods_on(self._client, names), since=rebooted) if pods else [])
+def initialized(nodes: _node_apply.Nodes) -> dict[str, Any]:
+    """Hand the nodes over to the cloud controller manager, and wait for it."""
+    waiting = nodes.wait(lambda: _cloud_plan.uninitialized([want.name for want in nodes.wanted], nodes.change_registered()))
+    if waiting and nodes.is_last_call:
+        live = nodes.live()
+        known = [want for want in nodes.wanted if want.name in live]
+        nodes.apply(_node_plan.changes("taken_back", known, live, by="", force=False), state="taken_back")
+    return nodes.result(waiting)
 
-        waiting = self._wait(pending)
-        if not waiting:
-            self._apply(self._changes(self._live()))
-        return self._result(waiting)
 
-    def drained(self) -> dict[str, Any]:
-        """Cordon the nodes and evict their pods."""
-        nodes, draining = self._live(), self._new_draining()
-        try:
-            chosen, decisions = self._to_drain(nodes, draining)
-        except _node_plan.NodeError:
-            # A new pod can appear between two calls of one long wait. The node is already cordoned then.
-            with contextlib.suppress(_client.KubernetesError):
-                self._uncordon_after_failure()
-            raise
-        daemonset_pods = draining.daemonset_pods(chosen)
-        self._apply(self._changes(nodes))
-        try:
-            waiting = draining.why_remaining(chosen, draining.drain(chosen, timeout=self._timeout))
-        except _client.KubernetesError:
-            # Uncordoning may fail as well. Report the first cause.
-            with contextlib.suppress(_client.KubernetesError):
-                self._uncordon_after_failure()
-            raise
-        if waiting and _client.wait_part(self._options)[1]:
-            self._uncordon_after_failure()
-        result = _node_plan.report(self._done, pods=draining.evicted)
-        return {**result, "left": _drain_plan.ignored_pods(decisions), "daemonset_pods": daemonset_pods, "waiting": waiting}
+def absent(nodes: _node_apply.Nodes) -> dict[str, Any]:
+    nodes.delete()
+    return nodes.result()
 
-    def _uncordon_after_failure(self) -> None:
-        if self._options["uncordon_on_failure"]:
-            self._apply(self._changes(self._live(), state="uncordoned"), state="uncordoned")
 
-    def initialized(self) -> dict[str, Any]:
-        """Hand the nodes over to the cloud controller manager, and wait for it."""
-
-        def pending() -> list[str]:
-            nodes = self._live()
-            self._apply(change for change in self._changes(nodes) if change.before is not None)
-            return _cloud_plan.uninitialized([want.name for want in self._wanted], nodes)
-
-        waiting = self._wait(pending)
-        if waiting and _client.wait_part(self._options)[1]:
-            nodes = self._live()
-            known = [want for want in self._wanted if want.name in nodes]
-            self._apply(_node_plan.changes("taken_back", known, nodes, by="", force=False), state="taken_back")
-        return self._result(waiting)
-
-    def absent(self) -> dict[str, Any]:
-        """Delete the Node objects, and the pods that are left on them. Otherwise Kubernetes replaces these pods only a minute later."""
-        for change in self._changes(self._live()):
-            self._client.delete(_client.NODES.path(name=change.name))
-            self._done.append(change)
-        # After the nodes, or DaemonSets would create new pods on them.
-        for pod in _drain_apply.pods_on(self._client, [change.name for change in self._done]):
-            name, namespace, uid = (pod["metadata"][key] for key in ("name", "namespace", "uid"))
-            # If it fails, Kubernetes does it later.
-            with contextlib.suppress(_client.KubernetesError):
-                self._client.delete(_client.PODS.path(name=name, namespace=namespace), grace_period=0, uid=uid)
-        return self._result([])
-
-    def _changes(self, nodes: Mapping[str, Mapping[str, Any]], *, state: str = "") -> list[_node_plan.Change]:
-        options = self._options
-        force = options["force"] and not state  # after a failed drain, remove only our own cordon
-        return _node_plan.changes(state or options["state"], self._wanted, nodes, by=options["cordoned_by"], force=force)
-
-    def _apply(self, changes: Iterable[_node_plan.Change], *, state: str = "") -> None:
-        for change in changes:
-            try:
-                self._client.merge(_client.NODES.path(name=change.name), change.patch, manager=_node_plan.MANAGER)
-            except _client.KubernetesError as error:
-                # On a conflict, compute the change again from the current object.
-                if error.status != 409:
-                    raise
-                self._apply((again for again in self._changes(self._live(), state=state) if again.name == change.name), state=state)
-            else:
-                self._done.append(change)
-
-    def _new_draining(self) -> _drain_apply.Draining:
-        names = [field.name for field in dataclasses.fields(_drain_plan.Options)]
-        options = _drain_plan.Options(**{name: self._options[name] for name in names})
-        return _drain_apply.Draining(self._client, options=options, grace_period=self._options["grace_period"])
-
-    def _to_drain(
-        self, nodes: Mapping[str, Mapping[str, Any]], draining: _drain_apply.Draining
-    ) -> tuple[list[Mapping[str, Any]], list[_drain_plan.Decision]]:
-        chosen = [nodes[want.name] for want in self._wanted if want.name in nodes]
-        decisions = draining.survey(chosen)
-        problems = _drain_plan.refused(decisions)
-        if problems:
-            names = ", ".join(want.name for want in self._wanted)
-            nothing = ", and nothing was changed" if self._changes(nodes) else ""
-            raise _node_plan.NodeError(f"{names} cannot be drained{nothing}: " + "; ".join(problems) + ".")
-        return chosen, decisions
-
-    def _live(self) -> dict[str, dict[str, Any]]:
-        """The nodes of the task. If one is missing, all nodes, because the error names them."""
-        names = sorted({*(want.name for want in self._wanted), *self._options["wait_ready"]})
-        if len(names) <= FEW:
-            found = {name: node for name in names if (node := self._client.get(_client.NODES.path(name=name)))}
-            if len(found) == len(names) or self._options["state"] in ("present", "initialized", "absent"):
-                return found
-        return {node["metadata"]["name"]: node for node in self._client.collection(_client.NODES.path())}
-
-    def _wait(self, pending: Callable[[], list[str]]) -> list[str]:
-        end = time.monotonic() + self._timeout
-        while True:
-            began = time.monotonic()
-            lines = pending()
-            if not lines or time.monotonic() >= end:
-                return lines
-            # A list of thousands of nodes must not keep the API server busy.
-            time.sleep(max(POLL_SECONDS, min(2 * (time.monotonic() - began), end - time.monotonic(), LONGEST_PAUSE)))
-
-    def _result(self, waiting: list[str]) -> dict[str, Any]:
-        return {**_node_plan.report(self._done), "waiting": waiting}
+STATES: Mapping[str, Callable[[_node_apply.Nodes], dict[str, Any]]] = {
+    "present": present,
+    "cordoned": cordoned,
+    "uncordoned": uncordoned,
+    "drained": _node_drain.drained,
+    "initialized": initialized,
+    "absent": absent,
+}
 
 
 def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     """Do the work of the module, and return its result."""
-    client = _client.client_of(parameters)
-    nodes = Nodes(client, parameters)
+    client, state = _client.client_of(parameters), parameters["state"]
+    nodes = _node_apply.Nodes(client, parameters)
     if check_mode and not client.reachable():
         return {**_node_plan.report_without_server(parameters), "msg": f"No API server answers at {parameters['server']} yet."}
     client.wait_ready(0 if check_mode else START_SECONDS)
     if check_mode:
-        return nodes.planned()
-    verbs: dict[str, Callable[[], dict[str, Any]]] = {
-        "present": nodes.present,
-        "cordoned": nodes.cordoned,
-        "uncordoned": nodes.uncordoned,
-        "drained": nodes.drained,
-        "initialized": nodes.initialized,
-        "absent": nodes.absent,
-    }
-    result = verbs[parameters["state"]]()
-    if result.get("waiting") and _client.wait_part(parameters)[1]:
+        return _node_drain.planned(nodes) if state == "drained" else _node_plan.report(nodes.changes(nodes.live()))
+    result = STATES[state](nodes)
+    if result["waiting"] and nodes.is_last_call:
         result["failed"] = True
-        result["msg"] = _node_plan.waiting_failed(parameters["state"], result["waiting"], seconds=parameters["wait_timeout"])
+        result["msg"] = _node_plan.waiting_failed(state, result["waiting"], seconds=parameters["wait_timeout"])
     return result
 
 

@@ -7,8 +7,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _node_plan
-from ansible_collections.quorate.kubernetes.plugins.modules import node
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _node_apply, _node_plan
 
 PARAMETERS: dict[str, Any] = {
     "name": "w1",
@@ -61,6 +60,6 @@ class FakeClient:
 )
 def test_change_is_retried_after_a_conflict(state: str, cordoned: bool, unschedulable: bool | None) -> None:
     client = FakeClient(cordoned=cordoned)
-    nodes = node.Nodes(client, PARAMETERS)  # type: ignore[arg-type]
-    nodes._apply(nodes._changes(nodes._live(), state=state), state=state)
+    nodes = _node_apply.Nodes(client, PARAMETERS)  # type: ignore[arg-type]
+    nodes.change(state=state)
     assert [(patch["metadata"]["resourceVersion"], patch["spec"]["unschedulable"]) for patch in client.patches] == [("2", unschedulable)]

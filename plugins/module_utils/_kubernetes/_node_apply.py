@@ -1,0 +1,100 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: reads, changes and waits for the Node objects of one task of the module node."""
+
+from __future__ import annotations
+
+import contextlib
+import time
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _drain_apply, _node_plan
+
+POLL_SECONDS = 0.25
+LONGEST_PAUSE = 5.0
+FEW = 3
+"""Up to so many nodes are read one by one, and more with a list."""
+
+
+class Nodes:
+    """Node objects of a cluster, and the changes that were made to them.
+
+    Attributes:
+        client: of the API.
+        options: of the module.
+        wanted: the nodes that the options name.
+        timeout: the seconds that this call may wait. The action splits a long wait into several calls.
+        is_last_call: whether the task fails if this time is over.
+        done: the changes so far.
+    """
+
+    def __init__(self, client: _client.Client, options: Mapping[str, Any]) -> None:
+        self.client = client
+        self.options = options
+        self.wanted = _node_plan.all_wanted(options)
+        self.timeout, self.is_last_call = _client.wait_part(options)
+        self.done: list[_node_plan.Change] = []
+
+    def live(self) -> dict[str, dict[str, Any]]:
+        """The nodes of the task. If one is missing, all nodes, because the error names them."""
+        names = sorted({*(want.name for want in self.wanted), *self.options["wait_ready"]})
+        if len(names) <= FEW:
+            found = {name: node for name in names if (node := self.client.get(_client.NODES.path(name=name)))}
+            if len(found) == len(names) or self.options["state"] in ("present", "initialized", "absent"):
+                return found
+        return {node["metadata"]["name"]: node for node in self.client.collection(_client.NODES.path())}
+
+    def changes(self, live: Mapping[str, Mapping[str, Any]], *, state: str = "") -> list[_node_plan.Change]:
+        """What the state of the task needs, or another state."""
+        force = self.options["force"] and not state  # after a failed drain, remove only our own cordon
+        return _node_plan.changes(state or self.options["state"], self.wanted, live, by=self.options["cordoned_by"], force=force)
+
+    def apply(self, changes: Iterable[_node_plan.Change], *, state: str = "") -> None:
+        for change in changes:
+            try:
+                self.client.merge(_client.NODES.path(name=change.name), change.patch, manager=_node_plan.MANAGER)
+            except _client.KubernetesError as error:
+                # On a conflict, compute the change again from the current object.
+                if error.status != 409:
+                    raise
+                self.apply((again for again in self.changes(self.live(), state=state) if again.name == change.name), state=state)
+            else:
+                self.done.append(change)
+
+    def change(self, *, state: str = "") -> None:
+        """Bring the nodes into the state of the task, or into another state."""
+        self.apply(self.changes(self.live(), state=state), state=state)
+
+    def change_registered(self) -> dict[str, dict[str, Any]]:
+        """Change those nodes that exist. Return them as they were before."""
+        live = self.live()
+        self.apply(change for change in self.changes(live) if change.before is not None)
+        return live
+
+    def delete(self) -> None:
+        """Delete the Node objects, and the pods that are left on them. Otherwise Kubernetes replaces these pods only a minute later."""
+        for change in self.changes(self.live()):
+            self.client.delete(_client.NODES.path(name=change.name))
+            self.done.append(change)
+        # After the nodes, or DaemonSets would create new pods on them.
+        for pod in _drain_apply.pods_on(self.client, [change.name for change in self.done]):
+            name, namespace, uid = (pod["metadata"][key] for key in ("name", "namespace", "uid"))
+            # If it fails, Kubernetes does it later.
+            with contextlib.suppress(_client.KubernetesError):
+                self.client.delete(_client.PODS.path(name=name, namespace=namespace), grace_period=0, uid=uid)
+
+    def wait(self, pending: Callable[[], list[str]]) -> list[str]:
+        """Wait until nothing is pending. Return what still is when the time is over."""
+        end = time.monotonic() + self.timeout
+        while True:
+            began = time.monotonic()
+            lines = pending()
+            if not lines or time.monotonic() >= end:
+                return lines
+            # A list of thousands of nodes must not keep the API server busy.
+            time.sleep(max(POLL_SECONDS, min(2 * (time.monotonic() - began), end - time.monotonic(), LONGEST_PAUSE)))
+
+    def result(self, waiting: Iterable[str] = ()) -> dict[str, Any]:
+        return {**_node_plan.report(self.done), "waiting": list(waiting)}
