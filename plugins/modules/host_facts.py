@@ -320,13 +320,13 @@ import shutil
 import time
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _installed, _reboot_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe as _components_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _reboot_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _observe as _etcd_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _platform, _system, _units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _platform, _system
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _network_observe, _pod_network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _observe as _kubernetes_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _observe as _pki_observe
@@ -367,14 +367,10 @@ def observe(params: dict[str, Any]) -> dict[str, Any]:
     """Collect all parts of the fact."""
     digests = _files.Digests().load()
     records = _components_observe.read_records()
-    unrecorded = _units.running_services([name for name in params["services"] if name not in records])
-    components = _components_observe.observe([*records, *unrecorded], records, digests)
-    unmanaged_services = [name for name in unrecorded if not components["components"][name]["unit"]["inputs"]]
+    installed = _installed.observe(records, services=params["services"], digests=digests)
     node, deleted = _kubernetes_observe.node(**params["node"])
     pod_network = _pod_network.observe(node, deleted=deleted, probe=params["probe_network"], components=records)
-    if pod_network and pod_network["stale"]:
-        for name in records.keys() & {*_component_table.of_pod_network(), "kubelet"}:
-            components["components"][name]["drift"] = [pod_network["stale"]]
+    stale = pod_network["stale"] if pod_network else ""
     artifacts = _artifacts_observe.observe_artifacts()
     used = records.get("etcd", {}).get("directories", [])
     observation = {
@@ -395,9 +391,9 @@ def observe(params: dict[str, Any]) -> dict[str, Any]:
         "certificates": _pki_observe.observe_certificates(digests),
         "artifacts": artifacts,
         "missing_artifacts": sorted(_artifacts_observe.record().keys() - artifacts.keys()),
-        "components": {name: one for name, one in components["components"].items() if name not in unmanaged_services},
-        "unmanaged_services": unmanaged_services,
-        "files": {**components["files"], **_pki_observe.observe_files(digests)},
+        "components": _installed.with_stale_network(installed.components, recorded=records, reason=stale),
+        "unmanaged_services": installed.unmanaged_services,
+        "files": {**installed.files, **_pki_observe.observe_files(digests)},
     }
     if params["etcd_events_directory"]:
         observation["etcd_events"] = _etcd_observe.observe_events(params["etcd_events_directory"])
