@@ -14,12 +14,12 @@ from pathlib import Path
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _snapshot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _vault
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state
 
 _FILES = (_authority.ENCRYPTION_KEYS, _authority.FORMER_ENCRYPTION_KEYS)
 _ARCHIVES = "*.pki.vault"
-_ERRORS = (_archive.ArchiveError, _authority.AuthorityError, _client.RemoteError, _local.LocalError, OSError)
+_ERRORS = (_archive.ArchiveError, _vault.VaultError, _client.RemoteError, _local.LocalError, OSError)
 
 Files = Mapping[str, bytes]
 """Files of pki, by their names in it."""
@@ -105,7 +105,7 @@ def _keys_in(place: Place, search: Search, *, passphrases: Sequence[str]) -> lis
     for name in (name for name in _FILES if name in files):
         try:
             keys += [_encryption.Key.of(entry) for entry in json.loads(_decrypted(files[name], passphrases))]
-        except _authority.AuthorityError as error:
+        except _vault.VaultError as error:
             search.problems.append(f"{name} in {place.name} cannot be read: {error}.")
         except (ValueError, KeyError, TypeError):
             search.problems.append(f"{name} in {place.name} is no list of keys.")
@@ -115,8 +115,8 @@ def _keys_in(place: Place, search: Search, *, passphrases: Sequence[str]) -> lis
 def _decrypted(content: bytes, passphrases: Sequence[str]) -> bytes:
     first, *others = [one for one in passphrases if one] or [""]
     try:
-        return _authority.decrypted(content, first)
-    except _authority.AuthorityError:
+        return _vault.decrypted(content, first)
+    except _vault.VaultError:
         if not others:
             raise
         return _decrypted(content, others)
@@ -128,7 +128,7 @@ def _read_archive(path: Path, passphrase: str) -> Files:
 
 def _read_remote(remote: _client.Remote, name: str, passphrase: str) -> Files:
     # An archive that is not encrypted would do no harm here: its keys count only if they decrypt.
-    files = _archive.unpacked(_authority.decrypted(remote.read(name), passphrase), below="")
+    files = _archive.unpacked(_vault.decrypted(remote.read(name), passphrase), below="")
     return {path.removeprefix("pki/"): content for path, content in files.items()}
 
 

@@ -16,7 +16,7 @@ import string
 import tarfile
 from collections.abc import Iterable, Iterator, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _generations
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _generations, _vault
 
 NAME = re.compile(r"\d{8}T\d{6}Z\.pki\.vault")
 
@@ -70,17 +70,17 @@ def encrypted(files: Mapping[str, bytes], passphrase: str) -> bytes:
     """ansible-vault strips white space from the ends of a password, so the archive is encrypted without it."""
     if not (stripped := passphrase.strip(string.whitespace)):
         raise ArchiveError("The passphrase is only white space. Correct pki_archive_passphrase.")
-    return _authority.encrypted(packed(files), stripped)
+    return _vault.encrypted(packed(files), stripped)
 
 
 def decrypted(content: bytes, passphrase: str) -> bytes:
     """Earlier versions did not strip the passphrase, so both forms are tried."""
     try:
         try:
-            return _authority.decrypted(content, passphrase.strip(string.whitespace) or passphrase)
-        except _authority.AuthorityError:
-            return _authority.decrypted(content, passphrase)
-    except _authority.AuthorityError as error:
+            return _vault.decrypted(content, passphrase.strip(string.whitespace) or passphrase)
+        except _vault.VaultError:
+            return _vault.decrypted(content, passphrase)
+    except _vault.VaultError as error:
         raise ArchiveError(str(error)) from None
 
 

@@ -16,16 +16,13 @@ import datetime
 import functools
 import json
 import os
-import subprocess
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Optional
 
-from ansible.errors import AnsibleError
-
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _plan, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _external_signer, _plan, _vault, _x509
 
 if TYPE_CHECKING:
     from cryptography import x509
@@ -45,9 +42,6 @@ ENCRYPTION_KEYS = "encryption/keys.json"
 FORMER_ENCRYPTION_KEYS = "encryption/former.json"
 TOKEN_KEY = "pools/token.key"
 """The tokens of pools are derived from it."""
-
-
-PROGRAM_SECONDS = 60.0
 
 
 class AuthorityError(Exception):
@@ -223,7 +217,10 @@ class AuthorityStore:
         self.check_signer(authority, certificate)
         chain = self.certificates(f"{authority}/{certificate}")
         if program := self.program(authority):
-            leaf = self._sign_with_program(program, authority, subject, issuer=chain[:1], public_key=public_key, life=life)
+            try:
+                leaf = _external_signer.sign(program, authority, subject, issuer=chain[:1], public_key=public_key, not_after=_now() + life)
+            except _external_signer.SignerError as error:
+                raise AuthorityError(str(error)) from error
         else:
             issuer, key = self.signer(authority, certificate)
             leaf = _x509.sign(subject, public_key, issuer=issuer, key=key, life=life, now=_now())
@@ -254,40 +251,6 @@ class AuthorityStore:
         """Path of the program that signs instead of a key. Empty if there is none."""
         path = self.path(f"{authority}/{PROGRAM}")
         return path if os.access(path, os.X_OK) else ""
-
-    def _sign_with_program(
-        self,
-        program: str,
-        authority: str,
-        subject: _x509.Subject,
-        *,
-        issuer: Sequence[x509.Certificate],
-        public_key: Any,
-        life: datetime.timedelta,
-    ) -> x509.Certificate:
-        """Let a program of the user sign, and check that the issuer has signed, and that the certificate has exactly the wanted names."""
-        request = {
-            "authority": authority,
-            "issuer": _x509.bundle_pem(issuer),
-            **{name: value if isinstance(value, str) else list(value) for name, value in dataclasses.asdict(subject).items()},
-            "not_after": (_now() + life).strftime("%Y-%m-%dT%H:%M:%SZ"),
-            "public_key": _x509.public_pem(public_key),
-        }
-        try:
-            done = subprocess.run(
-                [program], input=json.dumps(request), capture_output=True, text=True, check=False, timeout=PROGRAM_SECONDS
-            )
-        except (OSError, subprocess.TimeoutExpired) as error:
-            raise AuthorityError(f"{program} could not sign a certificate for {subject.common_name}: {error}") from error
-        if done.returncode != 0:
-            raise AuthorityError(
-                f"{program} did not sign a certificate for {subject.common_name}: {done.stderr.strip() or 'it gives no reason'}"
-            )
-        content = _x509.read_content(done.stdout, issuer)
-        problem = "it returned no certificate" if content is None else _difference(content, subject, _x509.public_digest(public_key))
-        if problem:
-            raise AuthorityError(f"The certificate for {subject.common_name} from {program} cannot be used: {problem}.")
-        return _x509.read_bundle(done.stdout)[0]
 
     def _load_signer(self, authority: str, certificate: str) -> tuple[x509.Certificate, _x509.PrivateKey]:
         where = self.path(authority)
@@ -346,9 +309,9 @@ class AuthorityStore:
         if content is None:
             raise AuthorityError(f"There is no {path}. The module authorities creates it.")
         try:
-            keys = json.loads(decrypted(content, self._passphrase))
+            keys = json.loads(_vault.decrypted(content, self._passphrase))
             return [{"name": str(key["name"]), "secret": str(key["secret"]), "created": float(key.get("created", 0))} for key in keys]
-        except (AuthorityError, ValueError, KeyError, TypeError) as error:
+        except (_vault.VaultError, ValueError, KeyError, TypeError) as error:
             raise AuthorityError(f"The file {path} cannot be used: {error}.") from None
 
 
@@ -371,40 +334,6 @@ def refuse_foreign(store: AuthorityStore, hosts: Mapping[str, Mapping[str, Mappi
             f"Hosts have certificates of other CAs than those in {store.directory}. Nothing was changed.\n{shown}\n"
             "Set pki_directory to the folder with their CAs, or restore it from a backup. To use a host for another cluster, reset it first."
         )
-
-
-def encrypted(content: bytes, passphrase: str) -> bytes:
-    """Encrypt content in the format of C(ansible-vault), so that users can read it. Without a passphrase it is not encrypted."""
-    return bytes(_ansible.vault(passphrase).encrypt(content)) if passphrase else content
-
-
-def decrypted(content: bytes, passphrase: str) -> bytes:
-    if not is_encrypted(content):
-        return content
-    if not passphrase:
-        raise AuthorityError("it is encrypted and there is no passphrase. Set pki_passphrase")
-    try:
-        return bytes(_ansible.vault(passphrase).decrypt(content))
-    except AnsibleError:
-        raise AuthorityError("the passphrase is wrong, or the file is damaged") from None
-
-
-def is_encrypted(content: bytes) -> bool:
-    return content.startswith(b"$ANSIBLE_VAULT;")
-
-
-def _difference(content: _plan.Content, subject: _x509.Subject, public_key: str) -> str:
-    """What is wrong with a certificate that another program has signed. Empty if nothing is."""
-    if not content.issuer:
-        return "another CA has signed it than the one in the field issuer of its input"
-    if content.public_key != public_key:
-        return "it is for another key"
-    wanted = [
-        subject.common_name,
-        *(tuple(sorted(names)) for names in (subject.organizations, subject.dns, subject.addresses, subject.usages)),
-    ]
-    found = [content.common_name, content.organizations, content.dns, content.addresses, content.usages]
-    return "" if found == wanted else f"it has other names or usages: {found}, wanted {wanted}"
 
 
 def _above(chain: Sequence[x509.Certificate]) -> list[x509.Certificate]:

@@ -22,7 +22,7 @@ from typing import Any, Optional
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _key_encryption, _plan, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _key_encryption, _plan, _vault, _x509
 
 LOCK = ".lock"
 SECRETS = (_authority.SIGNING_KEY, _authority.ENCRYPTION_KEYS)
@@ -183,7 +183,7 @@ class AuthorityMaker:
     def _is_weak(self, name: str) -> bool:
         content = self._store.read(name) or b""
         if name in _ENCRYPTION_FILES:
-            return not _authority.is_encrypted(content)
+            return not _vault.is_encrypted(content)
         return name.endswith(".key") and not (_x509.is_encrypted(content) and _key_encryption.is_strong(content))
 
     def _trusts_itself(self, authority: str) -> bool:
@@ -237,12 +237,12 @@ class AuthorityMaker:
     def write_encryption_keys(self, keys: Sequence[Mapping[str, Any]], name: str = _authority.ENCRYPTION_KEYS) -> None:
         """Write the keys that encrypt Secrets, in their order."""
         content = json.dumps(list(keys), indent=1).encode() + b"\n"
-        self.write(name, _authority.encrypted(content, self._settings.passphrase))
+        self.write(name, _vault.encrypted(content, self._settings.passphrase))
 
     def _encrypt(self, name: str) -> None:
         content = self._store.read(name) or b""
         if name in _ENCRYPTION_FILES:
-            self.write(name, _authority.encrypted(content, self._settings.passphrase))
+            self.write(name, _vault.encrypted(content, self._settings.passphrase))
             return
         key = self._store.read_key(name)
         if key is not None:

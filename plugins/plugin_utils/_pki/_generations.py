@@ -17,7 +17,7 @@ from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation, _vault, _x509
 
 Files = Mapping[str, bytes]
 """The content of the files of pki, by their names in it."""
@@ -25,7 +25,7 @@ Files = Mapping[str, bytes]
 ADDED, USED, ALONE = range(3)
 """How far the newest generation has replaced the former one."""
 
-_ERRORS = (_authority.AuthorityError, _x509.X509Error, AttributeError, LookupError, TypeError, ValueError)
+_ERRORS = (_vault.VaultError, _x509.X509Error, AttributeError, LookupError, TypeError, ValueError)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -160,7 +160,7 @@ def _secrets(files: Files, passphrase: str) -> frozenset[str]:
 
 
 def _entries(files: Files, name: str, passphrase: str) -> list[dict[str, Any]]:
-    return list(json.loads(_authority.decrypted(files.get(name, b"[]"), passphrase)))
+    return list(json.loads(_vault.decrypted(files.get(name, b"[]"), passphrase)))
 
 
 def _ids(entries: Iterable[Mapping[str, Any]]) -> frozenset[str]:

@@ -21,7 +21,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import time_stamp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _vault
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files as _records
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state_plan
@@ -119,7 +119,7 @@ class State:
             seal = Seal(name, history.returns + self.is_older(), tuple(sorted(history.seen)))
             about = {OWNER: json.dumps(self.owner).encode(), SEAL: json.dumps(dataclasses.asdict(seal)).encode()}
             # The passphrase is not stripped, because earlier versions have to read the same remote.
-            self.remote.write(name, _authority.encrypted(_archive.packed({**files, **about}, below=""), self.passphrase))
+            self.remote.write(name, _vault.encrypted(_archive.packed({**files, **about}, below=""), self.passphrase))
             self._save_base(name=name, digests=_state_plan.digests(files), owner=self.owner, returns=seal.returns)
             return name
 
@@ -204,7 +204,7 @@ class State:
     def _open(self, name: str, content: bytes) -> Archive:
         try:
             # Only the passphrase proves that the team has written it.
-            if not _authority.is_encrypted(content):
+            if not _vault.is_encrypted(content):
                 raise _archive.ArchiveError("it is not encrypted")
             files = _archive.unpacked(_archive.decrypted(content, self.passphrase), below="")
         except _archive.ArchiveError as error:

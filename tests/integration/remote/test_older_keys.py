@@ -10,7 +10,7 @@ import shutil
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _vault
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import RemoteError
 from tests import keys
@@ -49,7 +49,7 @@ def send_without_seal(store, *copies):
     for files in copies:
         name = f"state/{len(list(store.rglob('*.vault'))) + 1:06}-20260101T000000Z-aa.vault"
         content = {**{f"pki/{path}": one for path, one in files.items()}, _state.OWNER: json.dumps(OWNER).encode()}
-        (store / name).write_bytes(_authority.encrypted(_archive.packed(content, below=""), PASSPHRASE))
+        (store / name).write_bytes(_vault.encrypted(_archive.packed(content, below=""), PASSPHRASE))
 
 
 def fetch(state, **changes):

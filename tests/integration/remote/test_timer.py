@@ -12,7 +12,7 @@ import sys
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _vault
 from tests import keys
 from tests.bench.played.cluster import ROOT
 
@@ -51,7 +51,7 @@ def project(tmp_path):
     (tmp_path / "bin/rclone").chmod(0o700)
     keys.write(tmp_path / "inventory/pki", keys.made())
     (tmp_path / "vault 100%").write_text("password of the vault")
-    (tmp_path / "secret.yml").write_bytes(_authority.encrypted(f"pki_archive_passphrase: {PASSPHRASE}".encode(), "password of the vault"))
+    (tmp_path / "secret.yml").write_bytes(_vault.encrypted(f"pki_archive_passphrase: {PASSPHRASE}".encode(), "password of the vault"))
     return tmp_path
 
 

@@ -7,7 +7,7 @@ import json
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _keys, _snapshot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _authority_apply
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _authority_apply, _vault
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client
 from tests import snapshots
 
@@ -45,7 +45,7 @@ class Remote:
 def test_current_and_former_keys_of_pki_are_found_and_no_other_place_is_read(tmp_path):
     (tmp_path / "encryption").mkdir()
     (tmp_path / KEYS).write_bytes(listed(THIRD))
-    (tmp_path / FORMER).write_bytes(_authority.encrypted(listed(FIRST, SECOND), "old"))
+    (tmp_path / FORMER).write_bytes(_vault.encrypted(listed(FIRST, SECOND), "old"))
     places = [*_keys.in_directory(str(tmp_path)), _keys.Place("later", pytest.fail)]
     search = _keys.find(needs_of(FIRST, THIRD), places, passphrases=["new", "old"])
     assert (search.places, search.missing, search.problems) == (dict.fromkeys([FIRST["name"], THIRD["name"]], str(tmp_path)), [], [])
@@ -67,7 +67,7 @@ def test_newest_archive_that_opens_is_used_and_the_others_are_reported(tmp_path)
 
 def test_archives_of_the_remote_are_searched_from_the_newest():
     def state(content):
-        return _authority.encrypted(_archive.packed({f"pki/{KEYS}": content}, below=""), "right")
+        return _vault.encrypted(_archive.packed({f"pki/{KEYS}": content}, below=""), "right")
 
     contents = [listed(FIRST), listed(FIRST, SECOND), b"{", listed(THIRD)]
     remote = Remote({f"state/00000{number}-20260101T000000Z-ab.vault": state(one) for number, one in enumerate(contents)})

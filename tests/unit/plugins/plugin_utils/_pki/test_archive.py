@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _vault
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._archive import ArchiveError
 from tests import keys
 
@@ -60,7 +60,7 @@ def test_ansible_vault_and_tar_can_extract_the_archive(tmp_path: Path, passphras
 
 
 def test_archive_of_an_earlier_version_opens_with_its_white_space() -> None:
-    for content in (_authority.encrypted(_archive.packed(FILES), "secret\n"), _archive.encrypted(FILES, "secret\n")):
+    for content in (_vault.encrypted(_archive.packed(FILES), "secret\n"), _archive.encrypted(FILES, "secret\n")):
         assert _archive.open_archive(content, "secret\n") == FILES
 
 

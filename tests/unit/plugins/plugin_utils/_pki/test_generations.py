@@ -7,7 +7,7 @@ import json
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _generations, _rotation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _generations, _rotation, _vault
 from tests import keys
 
 KEYS, FORMER = _authority.ENCRYPTION_KEYS, _authority.FORMER_ENCRYPTION_KEYS
@@ -61,5 +61,5 @@ def test_copy_replaces_another_only_with_all_its_encryption_keys():
     assert _generations.can_replace(new, old, "")
     assert not _generations.can_replace(old, new, "")
     assert not _generations.can_replace(keys.without(new, FORMER), old, "")
-    locked = {**old, KEYS: _authority.encrypted(old[KEYS], "former passphrase")}
+    locked = {**old, KEYS: _vault.encrypted(old[KEYS], "former passphrase")}
     assert [_generations.can_replace(new, locked, one) for one in ("former passphrase", "another")] == [True, False]

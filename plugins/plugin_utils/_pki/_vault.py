@@ -1,0 +1,34 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: encrypts and decrypts content in the format of ansible-vault."""
+
+from __future__ import annotations
+
+from ansible.errors import AnsibleError
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+
+
+class VaultError(Exception):
+    """Why content cannot be decrypted. The caller adds which file it is."""
+
+
+def encrypted(content: bytes, passphrase: str) -> bytes:
+    """Without a passphrase the content stays as it is."""
+    return bytes(_ansible.vault(passphrase).encrypt(content)) if passphrase else content
+
+
+def decrypted(content: bytes, passphrase: str) -> bytes:
+    if not is_encrypted(content):
+        return content
+    if not passphrase:
+        raise VaultError("it is encrypted and there is no passphrase. Set pki_passphrase")
+    try:
+        return bytes(_ansible.vault(passphrase).decrypt(content))
+    except AnsibleError:
+        raise VaultError("the passphrase is wrong, or the file is damaged") from None
+
+
+def is_encrypted(content: bytes) -> bool:
+    return content.startswith(b"$ANSIBLE_VAULT;")
