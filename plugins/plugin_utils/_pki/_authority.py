@@ -11,6 +11,7 @@ explains the other files.
 from __future__ import annotations
 
 import base64
+import contextlib
 import dataclasses
 import datetime
 import functools
@@ -285,6 +286,14 @@ class AuthorityStore:
         """The ID by which tokens name the key that signed them: the digest of its public key, in URL-safe base64 without padding."""
         digest = bytes.fromhex(_x509.public_digest(self._signing_key().public_key()))
         return base64.urlsafe_b64encode(digest).decode().rstrip("=")
+
+    def readable_signing_keys(self) -> Iterator[bytes]:
+        """The key that signs tokens and the former one, as unencrypted PEM. It ends at a missing or damaged key, which the task that needs it reports."""
+        with contextlib.suppress(AuthorityError):
+            for name in (SIGNING_KEY, FORMER_SIGNING_KEY):
+                if (key := self.read_key(name)) is None:
+                    break
+                yield _x509.private_pem(key)
 
     def _signing_key(self) -> _x509.PrivateKey:
         key = self.read_key(SIGNING_KEY)

@@ -4,6 +4,9 @@
 """Private to quorate.kubernetes: tells from the files of two copies of pki whether one is older than the other. No clock is asked.
 
 A rotation gives a CA or key its next generation, and keeps a trace of the former one. A file that cannot be read proves nothing.
+
+C(_witness/_checkout.py) compares pki with hosts instead, by the IDs that hosts know. Those differ: an encryption key counts here by its secret,
+and there by its name. The remote stores these IDs and the records those, so neither can change.
 """
 
 from __future__ import annotations

@@ -58,22 +58,6 @@ def unfinished(store: _authority.AuthorityStore) -> dict[str, str]:
     return dict(json.loads(store.read(RUNNING) or b"{}"))
 
 
-def progress(store: _authority.AuthorityStore) -> dict[str, dict[str, str]]:
-    """For each unfinished rotation its last C(stage), and the ID of its C(new) authority or key. It has no secrets."""
-    return {name: {"stage": stage, "new": next(iter(identities(store, name)), "")} for name, stage in unfinished(store).items()}
-
-
-def identities(store: _authority.AuthorityStore, name: str) -> list[str]:
-    """The ID of each generation of an authority or key that the directory has, the newest first."""
-    if name == SERVICE_ACCOUNT:
-        keys = map(store.read_key, (NEXT_SIGNING_KEY, SIGNING_KEY, FORMER_SIGNING_KEY))
-        return [_x509.public_digest(key.public_key()) for key in keys if key]
-    if name == ENCRYPTION:
-        entries = [*store.encryption_entries(), *store.encryption_entries(FORMER_ENCRYPTION_KEYS)]
-        return [key["name"] for key in sorted(entries, key=lambda key: -key["created"])]
-    return [_x509.fingerprint(entry) for entry in (*store.certificates(f"{name}/{NEXT_CERTIFICATE}")[:1], *store.known(name))]
-
-
 class Rotation:
     """The rotation of each authority and key in a directory."""
 

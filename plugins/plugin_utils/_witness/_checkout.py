@@ -25,7 +25,7 @@ class Keys:
         authorities: all certificates that each CA has had, as PEM. Missing CAs are left out.
         generations: the IDs of all CAs and keys that it has, the newest first.
         trusted: those that hosts are to accept. The first encryption key encrypts.
-        stages: as C(_rotation.progress) returns them.
+        stages: for each unfinished rotation its last C(stage), and the ID of its C(new) CA or key.
         signing: digests of the key that signs tokens, and of the former one.
         token_key: digest of the key for the tokens of pools.
     """
@@ -41,7 +41,7 @@ class Keys:
 
 def keys(store: _authority.AuthorityStore) -> Keys:
     """Read a directory. A damaged file counts as missing. The task that needs it reports it."""
-    authorities, trusted, signing, token_key = {}, {}, [], ""
+    authorities, trusted, token_key = {}, {}, ""
     ignoring = contextlib.suppress(_authority.AuthorityError)
     for name in filter(store.exists, _model.ALL_AUTHORITIES):
         with ignoring:
@@ -52,17 +52,24 @@ def keys(store: _authority.AuthorityStore) -> Keys:
     with ignoring:
         trusted[_rotation.ENCRYPTION] = [key["name"] for key in store.encryption_entries()]
     with ignoring:
-        for name in (_authority.SIGNING_KEY, _authority.FORMER_SIGNING_KEY):
-            if (key := store.read_key(name)) is None:
-                break
-            signing.append(hashlib.sha256(_x509.private_pem(key)).hexdigest())
-    with ignoring:
         token_key = _pool_secrets.token_key(store)
     generations = dict(trusted)
     for name in trusted:
         with ignoring:
-            generations[name] = _rotation.identities(store, name)
+            generations[name] = _generations(store, name)
     stages = {
         name: {"stage": stage, "new": next(iter(generations.get(name, ())), "")} for name, stage in _rotation.unfinished(store).items()
     }
+    signing = [hashlib.sha256(pem).hexdigest() for pem in store.readable_signing_keys()]
     return Keys(store.directory, authorities, generations, trusted, stages, signing, token_key)
+
+
+def _generations(store: _authority.AuthorityStore, name: str) -> list[str]:
+    """The ID of each generation of an authority or key that the directory has, the newest first."""
+    if name == _rotation.SERVICE_ACCOUNT:
+        keys = map(store.read_key, (_authority.NEXT_SIGNING_KEY, _authority.SIGNING_KEY, _authority.FORMER_SIGNING_KEY))
+        return [_x509.public_digest(key.public_key()) for key in keys if key]
+    if name == _rotation.ENCRYPTION:
+        entries = [*store.encryption_entries(), *store.encryption_entries(_authority.FORMER_ENCRYPTION_KEYS)]
+        return [key["name"] for key in sorted(entries, key=lambda key: -key["created"])]
+    return [_x509.fingerprint(entry) for entry in (*store.certificates(f"{name}/{_authority.NEXT_CERTIFICATE}")[:1], *store.known(name))]

@@ -141,7 +141,8 @@ def test_stage_that_only_the_records_show_is_found(pki, tmp_path, name):
     for stage in (_rotation.ADD, _rotation.USE):
         shutil.copytree(pki, tmp_path / stage)
         rotation(pki).carry_out([name], stage)
-        recorded = _rotation.progress(_authority.AuthorityStore(str(pki)))
+        [new] = set(keys(pki).trusted[name]) - set(keys(tmp_path / _rotation.ADD).trusted[name])
+        recorded = {name: {"stage": stage, "new": new}}
         assert (keys(pki).stages, list(_key_findings.of_records(keys(pki), recorded))) == (recorded, [])
         (found,) = _key_findings.of_records(keys(tmp_path / stage), recorded)
         assert f"the rotation of {name} is at the stage {stage}" in found.what
