@@ -102,9 +102,13 @@ plugin_routing:
     timer: {action_plugin: quorate.kubernetes.host_module}
     timer_check: {action_plugin: quorate.kubernetes.host_module}
     # Deprecated names. docs/reference/deprecated.md lists them.
+    group_host:
+      deprecation: {removal_version: 2.0.0, warning_text: Use ansible.builtin.add_host.}
     local_aside:
       redirect: quorate.kubernetes.local_backup
       deprecation: {removal_version: 2.0.0, warning_text: Use quorate.kubernetes.local_backup.}
+    rollout:
+      deprecation: {removal_version: 2.0.0, warning_text: "Run the playbook site, upgrade or reboot. Each prints the order of its restarts."}
   action:
     local_aside:
       redirect: quorate.kubernetes.local_backup
@@ -112,7 +116,7 @@ plugin_routing:
   filter:
     batch_size:
       redirect: quorate.kubernetes.deprecated.former_batch_size
-      deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.rollout.}
+      deprecation: {removal_version: 2.0.0, warning_text: "Run the playbook site, upgrade or reboot. Each prints the order of its restarts."}
     etcd_founding:
       redirect: quorate.kubernetes.deprecated.former_etcd_founding
       deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.etcd_bootstrap.}
@@ -139,4 +143,4 @@ plugin_routing:
       deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.preflight.}
     upgrade_steps:
       redirect: quorate.kubernetes.deprecated.former_upgrade_steps
-      deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.rollout.}
+      deprecation: {removal_version: 2.0.0, warning_text: "Run the playbook site, upgrade or reboot. Each prints the order of its restarts."}

@@ -53,7 +53,7 @@ options:
     default: []
 seealso:
   - module: quorate.kubernetes.components
-  - module: quorate.kubernetes.rollout
+  - module: quorate.kubernetes.run_plan
 """
 
 EXAMPLES = r"""

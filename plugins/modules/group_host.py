@@ -10,10 +10,13 @@ module: group_host
 short_description: Add a host to groups
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
+deprecated:
+  removed_in: 2.0.0
+  why: The playbooks get their hosts from the plan of the run, and need no groups.
+  alternative: Use M(ansible.builtin.add_host).
 description:
   - Adds a host to groups, so that later plays run on it. Hosts of a group are in the order in which they were added.
   - Up to ansible-core 2.20, C(meta=refresh_inventory) removes the host from these groups. With later versions it stays in them.
-  - Prefer M(ansible.builtin.add_host). The playbooks of the collection do not use this module.
   - The task needs C(changed_when=false), because Ansible counts a new group as a change.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
@@ -36,8 +39,6 @@ options:
       - Variables to set for the host.
     type: dict
     default: {}
-seealso:
-  - module: quorate.kubernetes.rollout
 """
 
 EXAMPLES = r"""

@@ -14,7 +14,7 @@ description:
   - Reads the reasons for a reboot from the fact C(host_observation). Run M(quorate.kubernetes.host_facts) with
     O(quorate.kubernetes.host_facts#module:reboot) first. The host is not contacted.
   - A host that reboots joins the groups C(etcd_restart), C(control_plane_restart) and C(nodes_restart), depending on what it runs. Register the
-    result as C(reboot_plan), so that M(quorate.kubernetes.rollout) includes the host in the order of the run.
+    result as C(reboot_plan), so that M(quorate.kubernetes.run_plan) includes the host in the order of the run.
   - A host that has rebooted in an interrupted run joins the group C(reboot_unfinished), unless it has to reboot again.
   - The module fails if the host would have to reboot, but is the control node of this run.
   - The task needs C(changed_when=false), because Ansible counts a new group as a change.
@@ -40,7 +40,7 @@ options:
     type: bool
     default: false
 seealso:
-  - module: quorate.kubernetes.rollout
+  - module: quorate.kubernetes.run_plan
 """
 
 EXAMPLES = r"""

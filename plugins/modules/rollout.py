@@ -10,6 +10,10 @@ module: rollout
 short_description: Decide the order in which hosts are restarted
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
+deprecated:
+  removed_in: 2.0.0
+  why: The playbooks make this decision in the plan of the run.
+  alternative: Run the playbook site, upgrade or reboot. Each prints the order of its restarts.
 description:
   - Reads the plans that M(quorate.kubernetes.component_plan) returned. They must be registered as C(etcd_plan), C(masters_plan) and
     C(workers_plan). The result of M(quorate.kubernetes.reboot_plan) must be registered as C(reboot_plan).
@@ -18,7 +22,6 @@ description:
   - Needs the facts C(cluster_topology) and C(host_observation).
   - Hosts that are down come first, and leaders last. Hosts without a restart are not part of the order, except members that join etcd.
   - Masters and hosts of etcd reboot one at a time, then the workers in batches.
-  - The playbooks of the collection get the same order from M(quorate.kubernetes.run_plan).
   - The module prints the order. Add the hosts to groups in this order for the plays that follow.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
@@ -34,7 +37,6 @@ options:
     default: false
 seealso:
   - module: quorate.kubernetes.component_plan
-  - module: quorate.kubernetes.group_host
   - module: quorate.kubernetes.reboot_plan
 """
 
@@ -44,7 +46,7 @@ EXAMPLES = r"""
   register: cluster_rollout
 
 - name: Add the hosts to groups in this order
-  quorate.kubernetes.group_host:
+  ansible.builtin.add_host:
     name: "{{ item.host }}"
     groups: ["rollout_{{ item.stage }}"]
   loop: "{{ cluster_rollout.steps }}"

@@ -35,7 +35,8 @@ options:
     default: []
   drain:
     description:
-      - Whether the playbook drains nodes, as with O(quorate.kubernetes.rollout#module:drain). For O(part=changes).
+      - Whether the playbook drains nodes before it restarts or reboots them. C(upgrade_drain) of a node can turn that off. For O(part=changes).
+      - If V(false), only nodes whose variable C(workers_drain) is true are drained. A node is always drained before its container runtime is replaced.
     type: bool
     default: false
   healing:

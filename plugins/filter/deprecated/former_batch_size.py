@@ -11,8 +11,8 @@ version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 deprecated:
   removed_in: 2.0.0
-  why: A module makes this decision.
-  alternative: Use M(quorate.kubernetes.rollout).
+  why: The playbooks make this decision.
+  alternative: Run the playbook site, upgrade or reboot. Each prints the order of its restarts.
 description:
   - Returns the first C(upgrade_batch) of the hosts in the order of their names, or else the first C(workers_batch), or else 1.
 positional: _input, hostvars

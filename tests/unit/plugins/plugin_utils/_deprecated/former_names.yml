@@ -108,6 +108,16 @@
           ansible.builtin.set_fact:
             refused: "{{ ansible_failed_result.msg }}"
 
+    - name: Decide the order of restarts
+      quorate.kubernetes.rollout:
+      register: order
+
+    - name: Add the host to a group
+      quorate.kubernetes.group_host:
+        name: m1
+        groups: [ordered]
+      changed_when: false
+
     - name: Take long
       ansible.builtin.command: sleep 1.5
       changed_when: false
@@ -122,6 +132,7 @@
           variables: ["{{ etcd_snapshot_randomized_delay }}", "{{ heal_cooldown }}"]
           groups: "{{ group_names }}"
           observation: "{{ observation }}"
+          order: "{{ order.steps }}"
           planned: "{{ planned }}"
           renamed: "{{ renamed }}"
           forgotten: "{{ forgotten }}"

@@ -101,6 +101,11 @@ def test_local_aside_renames_a_file(run):
     assert (Path(path).exists(), Path(target).read_text(encoding="utf-8")) == (False, "old")
 
 
+def test_rollout_returns_an_order_and_group_host_adds_a_group(run):
+    assert run.results["order"] == []
+    assert "ordered" in run.results["groups"]
+
+
 def test_replacement_is_forgotten(run):
     assert run.results["forgotten"]["decision"]["action"] == "forget"
     assert "e2 replaced by" not in (run.folder / "heal/etcd_replaced.txt").read_text(encoding="utf-8")
@@ -134,7 +139,7 @@ def test_each_name_is_warned_about(run):
         *(f"variable {name} " for name in ("artifacts_refusals", "etcd_snapshot_spread", "heal_pause")),
         *(f"option {name} " for name in ("apply", "disturb", "group", "groups", "pause", "refusals", "step")),
         "state forgotten",
-        *(f"quorate.kubernetes.{name}" for name in ("local_aside", "still_running", *run.results["filters"])),
+        *(f"quorate.kubernetes.{name}" for name in ("group_host", "local_aside", "rollout", "still_running", *run.results["filters"])),
     ]
     assert [name for name in names if not any(name in text for text in warnings)] == []
 
