@@ -213,12 +213,6 @@ def dictionaries(value: Any) -> Iterator[dict[str, Any]]:
         yield from dictionaries(inner)
 
 
-def test_all_components_use_the_same_cipher_suites() -> None:
-    """The roles are independent, so each of them has its own copy of the list."""
-    lists = {tuple(load(ROOT / f"roles/{role}/vars/main/flags.yml")[f"__{role}_cipher_suites"]) for role in ("etcd", "masters", "workers")}
-    assert len(lists) == 1
-
-
 def test_folders_of_etcd_have_one_default() -> None:
     defaults = load(ROOT / "roles/etcd/defaults/main.yml")
     assert (defaults["etcd_data_directory"], defaults["etcd_events_directory"]) == (

@@ -20,16 +20,8 @@ __etcd_flags:
   peer-key-file: /etc/etcd/pki/peer.key
   peer-trusted-ca-file: /etc/etcd/pki/ca.crt
   tls-min-version: TLS1.2
-  cipher-suites: "{{ __etcd_cipher_suites }}"
+  cipher-suites: "{{ cluster_topology.cipher_suites }}"
   quota-backend-bytes: "{{ etcd_quota_bytes }}"
   # Compare the data of the members, at the start and after each compaction.
   feature-gates: {InitialCorruptCheck: true, CompactHashCheck: true}
   strict-reconfig-check: true
-
-__etcd_cipher_suites:
-  - TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256
-  - TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256
-  - TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384
-  - TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384
-  - TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256
-  - TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256

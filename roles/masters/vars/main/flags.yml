@@ -1,15 +1,7 @@
 ---
-__masters_cipher_suites:
-  - TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256
-  - TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256
-  - TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384
-  - TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384
-  - TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256
-  - TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256
-
 __masters_tls_flags:
   tls-min-version: VersionTLS12
-  tls-cipher-suites: "{{ __masters_cipher_suites }}"
+  tls-cipher-suites: "{{ cluster_topology.cipher_suites }}"
   profiling: false
 
 __masters_api_server_flags:

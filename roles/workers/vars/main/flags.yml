@@ -1,12 +1,4 @@
 ---
-__workers_cipher_suites:
-  - TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256
-  - TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256
-  - TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384
-  - TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384
-  - TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256
-  - TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256
-
 # Labels that a kubelet may set on its own node. The role addons sets the others through the API.
 __workers_node_labels: "{{ __workers_location | dict2items | selectattr('value') | items2dict }}"
 __workers_location: "{{ {'topology.kubernetes.io/zone': __workers_self.zone, 'topology.kubernetes.io/region': __workers_self.region} }}"
@@ -50,7 +42,7 @@ __workers_kubelet_config:
   tlsCertFile: /etc/kubernetes/kubelet/serving.crt
   tlsPrivateKeyFile: /etc/kubernetes/kubelet/serving.key
   tlsMinVersion: VersionTLS12
-  tlsCipherSuites: "{{ __workers_cipher_suites }}"
+  tlsCipherSuites: "{{ cluster_topology.cipher_suites }}"
 
 __workers_kube_proxy_flags:
   config: /etc/kubernetes/kube-proxy/config.yaml
