@@ -20,6 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _authority,
     _authority_apply,
     _folder_owners,
+    _foreign_certificates,
     _moved_members,
     _plan,
     _pool_secrets,
@@ -60,7 +61,7 @@ class ActionModule(_base.LocalAction):
         if moved := _moved_members.problem(topology, observed):
             return {"failed": True, "msg": moved}
         hosts = {name: one.get("certificates") for name, one in observed.items()}
-        _authority.refuse_foreign(store, {name: certificates or {} for name, certificates in hosts.items()})
+        _foreign_certificates.refuse(store, {name: certificates or {} for name, certificates in hosts.items()})
         denials = _denials.find(task_vars, store)
         denials.refuse([host["name"] for host in topology["hosts"].values()] if denials.unrecorded else ())
         warnings = maker.check()

@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _certificate_plan, _denials
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _plan, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _foreign_certificates, _plan, _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _preview
 
 MODULE = "quorate.kubernetes.certificates"
@@ -56,7 +56,7 @@ class ActionModule(_host_action.HostAction):
         certificates, trust = _model.parse(arguments["certificates"], arguments["trust"])
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
         observation, contacted = self._observation([*certificates, *trust], task_vars)
-        _authority.refuse_foreign(store, {task_vars.get("inventory_hostname", ""): observation["certificates"]})
+        _foreign_certificates.refuse(store, {task_vars.get("inventory_hostname", ""): observation["certificates"]})
         plan = _certificate_plan.Plan(store, observation, renew_before_days=arguments["renew_before_days"], renew=arguments["renew"])
         retired = [] if arguments["renew_only"] else _certificate_plan.retired(arguments["retired"], in_use=[*certificates, *trust])
         retiring = [f"retire {path}: it is no longer in use" for path in retired if path in observation["certificates"]]

@@ -19,6 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _authority,
     _authority_apply,
     _folder_owners,
+    _foreign_certificates,
     _host_files,
     _rotation,
     _rotation_progress,
@@ -72,7 +73,7 @@ class ActionModule(_base.LocalAction):
             )
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
         # Before the first change: for an expired CA in an outdated copy, the run would stop a healthy etcd. The module authorities warns later.
-        _authority.refuse_foreign(store, {host: one.get("certificates") or {} for host, one in observed.items()})
+        _foreign_certificates.refuse(store, {host: one.get("certificates") or {} for host, one in observed.items()})
         _folder_owners.check_authorities(store, task_vars, observed)
         _workspace.refuse(store.directory, task_vars, allowed=arguments["allow_workspace"])
         settings = _authority_apply.Settings(passphrase=arguments["passphrase"], days=arguments["days"], key_type=arguments["key_type"])

@@ -17,11 +17,10 @@ import datetime
 import functools
 import json
 import os
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import TYPE_CHECKING, Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _external_signer, _plan, _vault, _x509
 
@@ -171,18 +170,6 @@ class AuthorityStore:
             except AuthorityError as error:
                 yield str(error)
 
-    def foreign(self, certificates: Mapping[str, Mapping[str, Any]]) -> dict[str, list[str]]:
-        """Certificates on a host that no known authority signed, as paths by name of the authority."""
-        found: dict[str, list[str]] = {}
-        for path, entry in sorted(certificates.items()):
-            authority = entry.get("authority")
-            if authority not in _model.AUTHORITIES or not entry.get("pem"):
-                continue
-            content = _x509.read_content(entry["pem"], self.known(authority))
-            if content is not None and not content.issuer:
-                found.setdefault(authority, []).append(path)
-        return found
-
     # --- signing
 
     def signer(self, authority: str, certificate: str = CERTIFICATE) -> tuple[x509.Certificate, _x509.PrivateKey]:
@@ -322,27 +309,6 @@ class AuthorityStore:
             return [{"name": str(key["name"]), "secret": str(key["secret"]), "created": float(key.get("created", 0))} for key in keys]
         except (_vault.VaultError, ValueError, KeyError, TypeError) as error:
             raise AuthorityError(f"The file {path} cannot be used: {error}.") from None
-
-
-def refuse_foreign(store: AuthorityStore, hosts: Mapping[str, Mapping[str, Mapping[str, Any]]]) -> None:
-    """Fail if hosts have certificates of an authority that is missing in this directory, or that differs from the one here."""
-    found: dict[tuple[str, str], set[str]] = {}
-    for host, certificates in hosts.items():
-        for authority, paths in store.foreign(certificates).items():
-            for path in paths:
-                issuer = _x509.issuer_name(_x509.read_bundle(certificates[path]["pem"])[0])
-                found.setdefault((authority, issuer), set()).add(host)
-    lines = []
-    for (authority, issuer), names in sorted(found.items()):
-        own = store.certificates(f"{authority}/{CERTIFICATE}")[:1]
-        here = f"{authority}/{CERTIFICATE} is {_x509.subject_name(own[0])}" if own else f"{authority}/{CERTIFICATE} is missing"
-        lines.append(f"{show_hosts(names)}: certificates of {issuer}, but {here}")
-    if lines:
-        shown = "\n".join(lines)
-        raise AuthorityError(
-            f"Hosts have certificates of other CAs than those in {store.directory}. Nothing was changed.\n{shown}\n"
-            "Set pki_directory to the folder with their CAs, or restore it from a backup. To use a host for another cluster, reset it first."
-        )
 
 
 def _above(chain: Sequence[x509.Certificate]) -> list[x509.Certificate]:

@@ -280,7 +280,7 @@ def refuse_lost(
     maker: AuthorityMaker, store: _authority.AuthorityStore, hosts: Mapping[str, Optional[Mapping[str, Mapping[str, Any]]]]
 ) -> None:
     """Fail if a secret is missing that an existing cluster needs, or if a file is missing and some hosts are unreachable. `hosts` contains the
-    observed certificates, or None for unreachable hosts. refuse_foreign checks missing authorities of reachable hosts."""
+    observed certificates, or None for unreachable hosts. C(_foreign_certificates) checks missing authorities of reachable hosts."""
     missing = maker.missing()
     if not missing:
         return

@@ -13,7 +13,7 @@ import pytest
 from cryptography import x509
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _foreign_certificates, _x509
 from tests.certificates import build_certificate, distinguished_name
 from tests.signing_program import write_program
 
@@ -263,14 +263,14 @@ def test_damaged_bundle_is_an_error(pki: Path) -> None:
 
 
 def test_certificates_of_own_authorities_are_accepted(pki: Path) -> None:
-    _authority.refuse_foreign(store(pki), {"m1": observed(store(pki)), "m2": {}})
+    _foreign_certificates.refuse(store(pki), {"m1": observed(store(pki)), "m2": {}})
 
 
 def test_certificates_of_a_former_authority_are_accepted(pki: Path, tmp_path: Path) -> None:
     maker(tmp_path / "before").carry_out()
     certificates = observed(store(tmp_path / "before"))
     (pki / "etcd/former.crt").write_bytes((tmp_path / "before/etcd/ca.crt").read_bytes())
-    _authority.refuse_foreign(store(pki), {"m1": certificates})
+    _foreign_certificates.refuse(store(pki), {"m1": certificates})
 
 
 @pytest.mark.parametrize(
@@ -287,14 +287,14 @@ def test_certificate_of_a_foreign_authority_is_an_error(pki: Path, tmp_path: Pat
         (pki / "etcd/ca.crt").unlink()
         (pki / "etcd/trusted.crt").unlink()
     with pytest.raises(_authority.AuthorityError) as error:
-        _authority.refuse_foreign(store(pki), {"m1": certificates, "m2": {}})
+        _foreign_certificates.refuse(store(pki), {"m1": certificates, "m2": {}})
     other = store(tmp_path / "other").certificates("etcd/ca.crt")[0]
     assert f"m1: certificates of {_x509.subject_name(other)}, but " in str(error.value)
     assert reason in str(error.value)
 
 
 def test_unreadable_certificates_are_ignored(pki: Path) -> None:
-    _authority.refuse_foreign(store(pki), {"m1": {"/etc/x.crt": {"pem": "x", "authority": "etcd"}, "/etc/y.crt": {"pem": None}}})
+    _foreign_certificates.refuse(store(pki), {"m1": {"/etc/x.crt": {"pem": "x", "authority": "etcd"}, "/etc/y.crt": {"pem": None}}})
 
 
 def test_no_authority_is_created_while_a_host_is_unreachable(tmp_path: Path) -> None:
