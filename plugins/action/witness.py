@@ -71,7 +71,7 @@ class ActionModule(_host_action.HostAction):
             return {**result, "failed": True, "msg": _hearing.report(verdict.refusals)}
         with _memory.changing() as memory:
             memory.heard_for, memory.masters = claim.run if claim else "", list(verdict.masters)
-            memory.checked, memory.is_new, memory.stages = verdict.is_current, verdict.is_new, hearing.keys.stages
+            memory.checked, memory.is_new = verdict.is_current, verdict.is_new
             memory.outdated = [{**vars(one), "kind": one.kind.name} for one in verdict.accepted if one.kind != Kind.NO_WITNESS]
         return {**result, **_warnings(verdict, purpose=arguments["purpose"])}
 

@@ -15,7 +15,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _checkout
 
@@ -38,7 +38,6 @@ class Memory:
         outdated: what they have said against the checkout, although the run goes on. See C(_witness/_finding.py).
         is_new: whether they have shown that there is no cluster yet.
         checked: whether they have shown that pki is that of this cluster, and current.
-        stages: the unfinished rotations of pki, if it was checked.
     """
 
     secrets: list[str] = dataclasses.field(default_factory=list)
@@ -54,7 +53,11 @@ class Memory:
     outdated: list[dict[str, str]] = dataclasses.field(default_factory=list)
     is_new: bool = False
     checked: bool = False
-    stages: Mapping[str, Any] = dataclasses.field(default_factory=dict)
+
+    @property
+    def stages(self) -> Mapping[str, Any]:
+        """The unfinished rotations of pki. They count for the cluster only if pki was checked."""
+        return _checkout.Keys(**self.keys).stages
 
     def signed(self) -> str:
         """The document for the hosts. A control node with the former key has to learn that it is being replaced, so that key signs until then."""
@@ -63,21 +66,13 @@ class Memory:
 
 
 def secrets_of(store: _authority.AuthorityStore) -> list[str]:
-    found: list[str] = []
-    # The former key may be damaged. The task that needs a key reports that.
-    with contextlib.suppress(_authority.AuthorityError):
-        for name in (_authority.SIGNING_KEY, _authority.FORMER_SIGNING_KEY):
-            if (key := store.read_key(name)) is None:
-                break
-            found.append(hmac.new(_x509.private_pem(key), b"records", "sha256").hexdigest())
-    return found
+    return [hmac.new(pem, b"records", "sha256").hexdigest() for pem in store.readable_signing_keys()]
 
 
 def follow(store: _authority.AuthorityStore) -> None:
     """Note what the run itself has changed in pki. The CAs of a new cluster are current from now on."""
     with changing() as memory:
-        keys = _checkout.keys(store)
-        memory.secrets, memory.keys, memory.stages = secrets_of(store), dataclasses.asdict(keys), keys.stages
+        memory.secrets, memory.keys = secrets_of(store), dataclasses.asdict(_checkout.keys(store))
         memory.checked |= memory.is_new
 
 
