@@ -3,17 +3,7 @@
 # ansible-playbook -i INVENTORY quorate.kubernetes.schedule_drill --become
 # -e drill_timer=false removes the timer.
 - name: Check the inventory
-  hosts: localhost:all
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  any_errors_fatal: true
-  tasks:
-    - name: Check the inventory
-      ansible.builtin.import_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: check
-      vars:
-        __cluster_needs: localhost
+  import_playbook: stages/check_inventory.yml
 
 - name: Run drills from the control node
   hosts: localhost

@@ -1,0 +1,14 @@
+---
+# For playbooks that only install a timer on the control node. It contacts no host.
+- name: Check the inventory
+  hosts: localhost:all
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Check the inventory
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: check
+      vars:
+        __cluster_needs: localhost
