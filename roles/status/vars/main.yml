@@ -7,5 +7,5 @@ __status_master: "{{ cluster_topology.masters | select('in', __status_observed) 
 __status_member: "{{ cluster_topology.etcd | select('in', __status_observed) | first | default('') }}"
 __status_endpoints: "{{ cluster_topology.etcd_urls.values() | list }}"
 
-# The last report. All observed hosts have it, but localhost does not.
-__status_report: "{{ (cluster_topology.in_use | map('extract', hostvars) | selectattr('status_found', 'defined') | first).status_found.report }}"
+# The last report. All observed hosts have it, but localhost does not. Only one host is read, because each read copies its variables.
+__status_report: "{{ hostvars[cluster_topology.in_use | select('in', ansible_play_hosts) | first].status_found.report }}"
