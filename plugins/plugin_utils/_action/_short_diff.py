@@ -22,12 +22,13 @@ def shortened(diff: Any, notes: _journal.Notes, topology: Topology) -> list[Any]
     if notes.changes and all(_builds(change, topology) for change in notes.changes):
         return []
     of_nodes = {f"Node {host['name']}": name for name, host in topology["hosts"].items()}
-    return [
-        part
-        for part in (diff if isinstance(diff, list) else [diff])
-        if isinstance(part, Mapping)
-        and _is_first(_text(part), own=[*_own_words(of_nodes.get(str(part.get("after_header")), notes.task.host), topology)])
-    ]
+    shown = []
+    for part in diff if isinstance(diff, list) else [diff]:
+        if isinstance(part, Mapping):
+            node = of_nodes.get(str(part.get("after_header")))
+            if not (node and _new_hosts.is_new(node)) and _is_first(_text(part), own=[*_own_words(node or notes.task.host, topology)]):
+                shown.append(part)
+    return shown
 
 
 def _builds(change: _journal.Change, topology: Topology) -> bool:

@@ -13,6 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._journa
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _restarts
 
 SHOWN_LINES = 40
+SHOWN_HOSTS = 8
 SHOWN_ABSENT = 200
 SHOWN_NAMES = 3
 """Of certificates, objects and other things that come in large numbers."""
@@ -22,6 +23,8 @@ LISTED = ("component", "program")
 """The kinds whose names are all shown, without the word for their kind."""
 INTERRUPTIONS = ("restart", "stop", "drain", "end_pods")
 
+ACTIONS = {"end_pods": "end all pods", "etcd_quorum": "hand the leadership of etcd over"}
+"""The whole phrase for an action. That of a change which nobody has described is its module."""
 PHRASES = {
     ("node", "cloud provider"): "have the cloud provider initialize the node",
     ("node", "labels and taints"): "set labels and taints",
@@ -125,8 +128,8 @@ def _shown(run: Run) -> Iterator[Change]:
 
 
 def _parts(change: Change, *, is_new: bool) -> Iterator[tuple[_Line, str]]:
-    if change.action == "end_pods":
-        yield _Line(change.action), "end all pods"
+    if change.action in ACTIONS:
+        yield _Line(change.action), ACTIONS[change.action]
     elif phrase := PHRASES.get((change.kind, change.name)):
         yield _Line(change.action), phrase.format(action=change.action.replace("_", " "))
     elif change.kind == TASK and change.host == CONTROL_NODE and 0 < len(change.details) <= SHOWN_NAMES:
@@ -153,7 +156,7 @@ def _with_few_reasons(hosts: dict[tuple[_Line, str], set[str]]) -> dict[tuple[_L
 
 def _place(hosts: Collection[str]) -> str:
     shared = [word for place, word in ((CLUSTER, "cluster"), (CONTROL_NODE, "control node")) if place in hosts]
-    return ", ".join(filter(None, [show_hosts(set(hosts) - {CLUSTER, CONTROL_NODE}), *shared]))
+    return ", ".join(filter(None, [show_hosts(set(hosts) - {CLUSTER, CONTROL_NODE}, most=SHOWN_HOSTS), *shared]))
 
 
 def _words(line: _Line, names: Sequence[str]) -> str:

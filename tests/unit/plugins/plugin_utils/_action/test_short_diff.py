@@ -55,5 +55,6 @@ def test_nothing_is_printed_for_what_is_new():
     assert shown("m1", file("a")) == []
     assert shown("m1", file("b"), kind=_journal.TASK) == [file("b")]
     assert shown("m1", file("c"), place=_journal.CLUSTER) == [file("c")]
+    assert shown("m2", file("labels", header="Node node1")) == []
     _new_hosts.observed("m2", is_empty=True)
     assert shown("m1", file("d"), place=_journal.CLUSTER) == []
