@@ -10,3 +10,4 @@
 
 - name: Release the lock of the cluster
   import_playbook: stages/unlock.yml
+  vars: {__unlock_next: [run the playbook drill to prove that a backup can be restored.]}

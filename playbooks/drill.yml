@@ -20,6 +20,7 @@
 
 - name: Release the lock of the cluster
   import_playbook: stages/unlock.yml
+  vars: {__unlock_summarizes: false}
 
 - name: Report the drill
   hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}"

@@ -156,9 +156,6 @@
 - name: Report hosts that failed
   import_playbook: stages/report_failures.yml
 
-- name: Report how long each component was down
-  import_playbook: stages/summary.yml
-
 - name: Check that the run has done its plan
   import_playbook: stages/verify.yml
   vars:

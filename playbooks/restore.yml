@@ -187,3 +187,4 @@
 
 - name: Release the lock of the cluster
   import_playbook: stages/unlock.yml
+  vars: {__unlock_next: [run the playbook smoke_test to test the cluster with pods.]}

@@ -17,3 +17,6 @@
       ansible.builtin.import_role:
         name: quorate.kubernetes.pki
         tasks_from: backup_timer
+
+    - name: Summarize the run
+      quorate.kubernetes.summary:

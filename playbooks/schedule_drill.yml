@@ -17,3 +17,6 @@
       ansible.builtin.import_role:
         name: quorate.kubernetes.drill
         tasks_from: timer
+
+    - name: Summarize the run
+      quorate.kubernetes.summary:

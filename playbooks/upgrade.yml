@@ -33,8 +33,6 @@
 - name: Finish the cluster
   import_playbook: stages/finish.yml
 
-- name: Report what was restarted
-  import_playbook: stages/summary.yml
 - name: Check that the run has done its plan
   import_playbook: stages/verify.yml
 - name: Run hooks, write the plan files, and release the lock

@@ -17,3 +17,6 @@
       ansible.builtin.import_role:
         name: quorate.kubernetes.heal
         tasks_from: watcher
+
+    - name: Summarize the run
+      quorate.kubernetes.summary:

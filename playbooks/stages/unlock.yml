@@ -17,9 +17,21 @@
   hosts: localhost:all
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars:
+    # The playbook drill has a report of its own.
+    __unlock_summarizes: true
+    # What to do after a run.
+    __unlock_next: []
   tasks:
     - name: Record that the run has finished, and release the lock
       quorate.kubernetes.cluster_lock:
         state: released
       # One lock for all hosts.
+      run_once: true
+
+    - name: Summarize the run
+      quorate.kubernetes.summary:
+        next: "{{ __unlock_next }}"
+      when: __unlock_summarizes
+      # One summary for all hosts.
       run_once: true

@@ -9,15 +9,12 @@ import dataclasses
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _host_plans, _model, _plan_file, _run_plan, _steps, _verify
-
-SHOWN_ABSENT = 200
 
 NEEDS = {
     "etcd": "member of etcd",
@@ -105,6 +102,4 @@ class ActionModule(_base.LocalAction):
         if again := [change for change in _journal.changes(phase=_journal.VERIFY) if change.task.step not in planned]:
             lines = _plan_file.by_hosts((change.host, _plan_file.words(vars(change))) for change in again)
             self._display.warning(f"{DIFFERS_AGAIN} {'; '.join(lines)}")
-        if absent := sorted({*run["absent"], *_run_plan.lost(task_vars).intersection(plan.cluster.hosts)}):
-            self._display.display(f"The run has done its plan on all hosts but {show_hosts(absent, most=SHOWN_ABSENT)}.")
-        return {"verified": list(plan.changes.verify), "left_out": absent}
+        return {"verified": list(plan.changes.verify)}

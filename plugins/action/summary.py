@@ -10,9 +10,11 @@ from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal, _new_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal, _new_hosts, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure, _summary
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _gate, _run_plan
+
+NOTED = "next_steps"
 
 BEYOND = "The run has come to its end, but has made changes that the approved plan does not have:"
 AFTER_BEYOND = (
@@ -46,22 +48,29 @@ class ActionModule(_base.LocalAction):
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "done": {"type": "list", "elements": "str", "default": []},
         "next": {"type": "list", "elements": "str", "default": []},
+        "state": {"type": "str", "choices": ["noted", "printed"], "default": "printed"},
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        if arguments["state"] == "noted":
+            _run_folder.append(NOTED, [line.strip() for line in arguments["next"]])
+            return {}
         topology, is_check = _cluster_topology.find(task_vars), bool(task_vars["ansible_check_mode"])
-        hosts, changes = set(topology["in_use"] if topology else ()), _journal.changes(phase=_journal.APPLY)
-        left_out = set(_run_plan.left_out(task_vars))
-        lost = (_run_plan.lost(task_vars) & hosts) - left_out
+        # A playbook that has observed no host has missed none.
+        hosts = set(topology["in_use"] if topology and _new_hosts.are_known() else ())
+        changes, run = _journal.changes(phase=_journal.APPLY), _run_plan.view(task_vars)["run"]
+        left_out = set(run["failed"])
+        lost = hosts.intersection([*run["absent"], *_run_plan.lost(task_vars)]) - left_out
         if is_check:
             then = [_after_check(topology)] if changes else []
         else:
             has_started = any(change.name == "kube-apiserver" and change.action == "start" for change in changes)
             is_built = topology and has_started and _new_hosts.is_new_cluster(topology["masters"])
             then = [*(_after_build(changes, task_vars) if is_built else ()), *filter(None, arguments["next"])]
+        then += dict.fromkeys(_run_folder.entries(NOTED))
         if left_out or lost:
-            then.insert(0, "Repair these hosts, and run site for them. The playbook status shows what is broken.")
-        run = _summary.Run(
+            then.insert(0, "repair these hosts, and run site for them. The playbook status shows what is broken.")
+        summarized = _summary.Run(
             changes=changes,
             is_check=is_check,
             new=set(filter(_new_hosts.is_new, {change.host for change in changes})),
@@ -72,8 +81,8 @@ class ActionModule(_base.LocalAction):
             done=[*filter(None, arguments["done"])],
             then=then,
         )
-        lines = _summary.lines(run)
+        lines = _summary.lines(summarized)
         self._display.display("\n".join(lines))
         if not is_check and (beyond := _gate.beyond_approved()):
             raise _base.Refused("\n".join([BEYOND, *beyond, AFTER_BEYOND]))
-        return {"lines": lines}
+        return {"absent": sorted(left_out | lost), "lines": lines}

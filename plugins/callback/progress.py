@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: progress
 type: aggregate
-short_description: Print how far a run is, what takes long, and a summary
+short_description: Print how far a run is, what takes long, and why it has failed
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
@@ -15,7 +15,7 @@ description:
     and each batch of a play prints a line too.
   - Ansible prints nothing about a task before it ends. Draining a node or adding an etcd member can take minutes. So the callback prints a
     line at each interval, with the name of the task and the hosts on which it still runs.
-  - At the end it prints what has changed, or the first failure and what to do next.
+  - At the end it prints how long the run took. After a failure it prints the first one, the changes until then, and what to do next.
   - The other output of Ansible stays as it is. Each line is written at once, also to a pipe or a file, such as the log of a CI job.
   - It runs nothing on the hosts.
 requirements:
@@ -43,11 +43,12 @@ from typing import Any
 from ansible.plugins.callback import CallbackBase
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _run_report
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal, _new_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _run_report, _summary
 
 
 class CallbackModule(CallbackBase):
-    """Records the plays, tasks and changes of a run. A thread prints the tasks that take long."""
+    """Records the plays, tasks and failures of a run. A thread prints the tasks that take long."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"
@@ -70,7 +71,7 @@ class CallbackModule(CallbackBase):
         self._began = time.monotonic()
         self._play, self._step = "", ""
         self._hosts_done = 0
-        self._changes: list[_run_report.Change] = []
+        self._has_summary = False
         self._failures: dict[str, _run_report.Failure] = {}
         self._left_out: set[str] = set()
         self._next_step = ""
@@ -111,12 +112,10 @@ class CallbackModule(CallbackBase):
         self._end(result)
         # Ansible converts the values when they are read, which takes long for an observation.
         action = _ansible.task_of(result).action
-        if action == "quorate.kubernetes.run_check":
-            self._left_out = set(_ansible.values_of(result).get("left_out") or ())
+        if action == "quorate.kubernetes.summary" and "absent" in _ansible.values_of(result):
+            self._has_summary, self._left_out = True, set(_ansible.values_of(result)["absent"])
         if action != "quorate.kubernetes.host_facts":
             self._next_step = _run_report.next_step(action, _ansible.values_of(result)) or self._next_step
-        if result.is_changed():
-            self._changes += _run_report.changes(_ansible.host_of(result), result.task_name, _ansible.values_of(result))
 
     def v2_runner_on_skipped(self, result: Any) -> None:
         self._end(result)
@@ -133,10 +132,16 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
         self._over.set()
+        failures = [failure for host, failure in self._failures.items() if host in stats.failures or host in stats.dark]
+        seconds = time.monotonic() - self._began
+        if not failures:
+            self._display.display(f"The run took {_run_report.duration(seconds)}.")
+            return
+        changes = [] if self._has_summary else _journal.changes(phase=_journal.APPLY)
         lines = _run_report.summary(
-            self._changes,
-            [failure for host, failure in self._failures.items() if host in stats.failures or host in stats.dark],
-            seconds=time.monotonic() - self._began,
+            _summary.change_lines(_summary.Run(changes, new=set(filter(_new_hosts.is_new, {change.host for change in changes})))),
+            failures,
+            seconds=seconds,
             check=bool(_ansible.command_line().get("check")),
             finished=not stats.failures and self._left_out.issuperset(stats.dark),
             then=self._next_step,

@@ -34,6 +34,12 @@ options:
     type: list
     elements: str
     default: []
+  state:
+    description:
+      - V(noted) prints nothing. It keeps the lines of O(next) for the summary, which prints them in check mode too.
+    type: str
+    choices: [noted, printed]
+    default: printed
 seealso:
   - module: quorate.kubernetes.plan_file
 """
@@ -46,9 +52,15 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+absent:
+  description: The hosts that were unreachable, and the workers that the run went on without.
+  returned: with O(state=printed)
+  type: list
+  elements: str
+  sample: [w7]
 lines:
   description: The printed lines. Do not parse them.
-  returned: success
+  returned: with O(state=printed)
   type: list
   elements: str
   sample: ["The run has made these changes:", "  m1, m2, m3: restart kube-apiserver (changed: flag --event-ttl)"]

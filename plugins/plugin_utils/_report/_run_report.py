@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: what a run prints about its stages, about long tasks, and at its end.
+"""Private to quorate.kubernetes: what a run prints about its stages, about long tasks, and after a failure.
 
-Hosts are not trusted: their texts lose control characters, and only known actions on known components are reported.
+Hosts are not trusted: their texts lose control characters.
 """
 
 from __future__ import annotations
@@ -13,16 +13,12 @@ import os
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, printable, show, show_hosts
 
 # Plays of one file in this folder belong together.
 STAGES = "stages"
-# Actions of the module components, as the summary words them.
-ACTIONS = {"restart": "restarted", "stop": "stopped", "start": "started", "reload": "reloaded", "update": "changed"}
-COMPONENTS = frozenset(component.name for component in _component_table.components())
-# Lines of the summary about changes, and about a failure.
-SHOWN_CHANGES = 8
+# Lines about the hosts that were left out, and about a failure.
+SHOWN_HOSTS = 8
 SHOWN_MESSAGE = 20
 
 
@@ -44,21 +40,6 @@ class Started:
     task: str
     host: str
     at: float
-
-
-@dataclasses.dataclass(frozen=True)
-class Change:
-    """Something that a run has changed on a host.
-
-    Attributes:
-        host: name of the host.
-        what: name of a component, or of a task.
-        action: what happened to the component, such as C(restarted). Empty for a task.
-    """
-
-    host: str
-    what: str
-    action: str
 
 
 @dataclasses.dataclass(frozen=True)
@@ -115,14 +96,6 @@ def long_tasks(running: Iterable[Started], *, since: float, now: float, interval
     ]
 
 
-def changes(host: str, task: str, result: Mapping[str, Any]) -> list[Change]:
-    """What a task has changed on a host: its components, or else the task itself."""
-    actions = result.get("actions")
-    found = actions.items() if isinstance(actions, Mapping) else ()
-    components = [Change(host, str(name), ACTIONS[str(action)]) for name, action in found if name in COMPONENTS and str(action) in ACTIONS]
-    return components or [Change(host, one_line(task), "")]
-
-
 def message(result: Mapping[str, Any]) -> str:
     """The message of a failed task, or of the first failed item of its loop."""
     items = result.get("results")
@@ -140,51 +113,28 @@ def next_step(action: str, result: Mapping[str, Any]) -> str:
 
 
 def summary(
-    done: Iterable[Change], failures: Sequence[Failure], *, seconds: float, check: bool, finished: bool = False, then: str = ""
+    done: Sequence[str], failures: Sequence[Failure], *, seconds: float, check: bool, finished: bool = False, then: str = ""
 ) -> list[str]:
-    """The report at the end of a run.
+    """The report at the end of a run that has failed.
 
     Args:
-        done: all changes.
+        done: lines about the changes until then.
         failures: the last failure of each failed host. The first one is reported in full.
         seconds: duration of the run.
         check: whether the run was in check mode.
         finished: whether the run has done its plan on all other hosts.
-        then: what to do after a failure, instead of running the same command again.
+        then: what to do instead of running the same command again.
     """
-    lines = _describe_changes(done, would="would be " if check else "")
-    took = duration(seconds)
-    if failures:
-        return [
-            *(_describe_left_out if finished else _describe_failures)(failures, took=took),
-            *([f"{'Planned changes' if check else 'Changes'}{'' if finished else ' until then'}:", *lines] if lines else []),
-            f"Next: remove the cause, then {then or 'run the same command again'}.",
-        ]
-    if not lines:
-        return [
-            f"Nothing would have to be changed. The check took {took}." if check else f"Nothing had to be changed. The run took {took}."
-        ]
-    return [f"The check took {took} and changed nothing. Planned changes:" if check else f"The run took {took}. Changes:", *lines]
-
-
-def _describe_changes(done: Iterable[Change], *, would: str) -> list[str]:
-    """A line for the components with the same action on the same hosts, and one for each other task. Components come first."""
-    hosts: dict[tuple[str, str], set[str]] = {}
-    for change in done:
-        hosts.setdefault((change.what, change.action), set()).add(change.host)
-    components: dict[tuple[str, frozenset[str]], list[str]] = {}
-    for (what, action), names in hosts.items():
-        if action:
-            components.setdefault((action, frozenset(names)), []).append(what)
-    lines = [f"  {', '.join(whats)}: {would}{action} on {show_hosts(names)}" for (action, names), whats in components.items()]
-    lines += [f"  {what} ({show_hosts(names)})" for (what, action), names in hosts.items() if not action]
-    more = len(lines) - SHOWN_CHANGES
-    return lines if more <= 1 else [*lines[:SHOWN_CHANGES], f"  and {more} more, see above"]
+    return [
+        *(_describe_left_out if finished else _describe_failures)(failures, took=duration(seconds)),
+        *([f"{'Planned changes' if check else 'Changes'} until then:", *done] if done else []),
+        f"Next: remove the cause, then {then or 'run the same command again'}.",
+    ]
 
 
 def _describe_left_out(failures: Sequence[Failure], *, took: str) -> list[str]:
-    reasons = [f"  {one.host}: {one_line(one.message)}" for one in failures[:SHOWN_CHANGES]]
-    rest = [f"  and {show_hosts(one.host for one in failures[SHOWN_CHANGES:])}, see above"] if failures[SHOWN_CHANGES:] else []
+    reasons = [f"  {one.host}: {one_line(one.message)}" for one in failures[:SHOWN_HOSTS]]
+    rest = [f"  and {show_hosts(one.host for one in failures[SHOWN_HOSTS:])}, see above"] if failures[SHOWN_HOSTS:] else []
     return [f"The run took {took}, and has done its plan on all hosts but these:", *reasons, *rest]
 
 

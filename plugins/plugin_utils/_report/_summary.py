@@ -76,7 +76,7 @@ class _Line:
 
 def lines(run: Run) -> list[str]:
     absent = {"Left out, and maybe partly changed": run.left_out, "Unreachable or failed": run.lost}
-    changes = [f"  {line}" for line in _changes(run)]
+    changes = change_lines(run)
     if changes:
         head = ["Check mode has changed nothing. A run would make these changes:" if run.is_check else "The run has made these changes:"]
     else:
@@ -100,7 +100,7 @@ def _downtimes(changes: Iterable[Change]) -> list[_restarts.Restart]:
     return sorted(found, key=lambda restart: restart.at)
 
 
-def _changes(run: Run) -> list[str]:
+def change_lines(run: Run) -> list[str]:
     """Interruptions come first, so that they are never cut off."""
     hosts: dict[tuple[_Line, str], set[str]] = {}
     for change in _shown(run):
@@ -110,9 +110,9 @@ def _changes(run: Run) -> list[str]:
     for (line, name), places in _with_few_reasons(hosts).items():
         names.setdefault((line, frozenset(places)), []).append(name)
     ordered = sorted(names, key=lambda one: (one[0].action not in INTERRUPTIONS, CONTROL_NODE in one[1], CLUSTER in one[1]))
-    found = [f"{_place(places)}{' (new)' * line.is_new}: {_words(line, names[line, places])}" for line, places in ordered]
+    found = [f"  {_place(places)}{' (new)' * line.is_new}: {_words(line, names[line, places])}" for line, places in ordered]
     more = len(found) - SHOWN_LINES
-    return found if more <= 1 else [*found[:SHOWN_LINES], f"and {more} more, see the tasks above"]
+    return found if more <= 1 else [*found[:SHOWN_LINES], f"  and {more} more, see the tasks above"]
 
 
 def _shown(run: Run) -> Iterator[Change]:

@@ -37,3 +37,7 @@
     dest: "{{ monitoring_directory }}/{{ item }}"
     mode: "0644"
   loop: [prometheus.yml, rules.yml, dashboard.json, operator.yml]
+
+- name: Summarize the run
+  quorate.kubernetes.summary:
+    done: ["The files for Prometheus and Grafana {{ 'would be' if ansible_check_mode else 'are' }} in {{ monitoring_directory }}."]

@@ -48,10 +48,9 @@
   delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(lookup('quorate.kubernetes.plan', 'survey.masters')) }}"
   when: pki_user_namespace | length > 0
 
-- name: Report the file
-  ansible.builtin.debug:
-    msg: >-
-      {{ pki_user_written.path }} is valid until {{ pki_user_written.not_after }}. Send it over a safe channel. To withdraw the access, delete the role
-      bindings of {{ pki_user }}.
-  # In check mode it was not written.
-  when: pki_user_written.not_after | length > 0
+- name: Summarize the run
+  quorate.kubernetes.summary:
+    next:
+      - >-
+        {{ pki_user_written.path }} is valid until {{ pki_user_written.not_after }}. Send it over a safe channel. To withdraw the access, delete the
+        role bindings of {{ pki_user }}.

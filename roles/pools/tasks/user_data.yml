@@ -7,6 +7,7 @@
     unit_template: "{{ pools_agent_unit_template }}"
   register: __pools_written
 
-- name: Say where it is
-  ansible.builtin.debug:
-    msg: "{{ ['Give one file to the machines of each pool. It has the token of the pool, so keep it secret.'] + __pools_written.paths }}"
+- name: Summarize the run
+  quorate.kubernetes.summary:
+    done: "{{ ['The files of the pools:'] + __pools_written.paths | map('regex_replace', '^', '  ') | list }}"
+    next: ["give one file to the machines of each pool. It has the token of the pool, so keep it secret."]

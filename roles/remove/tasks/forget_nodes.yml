@@ -13,9 +13,11 @@
     msg: "{{ remove_expelled.report }}"
   when: remove_compromised | bool
 
-- name: Report what to change in the inventory
-  ansible.builtin.debug:
-    msg: >-
-      {{ __remove_when }}, or the next run of site {{ __remove_otherwise }}:
-      {{ 'take ' ~ __remove_hosts | join(', ') ~ ' out of it. ' if __remove_hosts else '' }}
-      {{ __remove_regroup if __remove_members else '' }}
+- name: Note what to change in the inventory
+  quorate.kubernetes.summary:
+    next:
+      - >-
+        {{ __remove_when }}, or the next run of site {{ __remove_otherwise }}:
+        {{ 'take ' ~ __remove_hosts | join(', ') ~ ' out of it. ' if __remove_hosts else '' }}
+        {{ __remove_regroup if __remove_members else '' }}
+    state: noted

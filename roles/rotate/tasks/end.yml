@@ -7,9 +7,10 @@
     passphrase: "{{ rotate_pki_passphrase }}"
     allow_workspace: "{{ pki_allow_workspace | default(false) }}"
 
-- name: Report what is left to do
-  ansible.builtin.debug:
-    msg: "{{ rotate_stage.postponed }}"
+- name: Note what is left to do
+  quorate.kubernetes.summary:
+    next: ["{{ rotate_stage.postponed }}"]
+    state: noted
   # It has no result if the last stage was left out.
   when: rotate_stage.postponed | default('') | length > 0
 

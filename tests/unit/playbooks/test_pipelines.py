@@ -25,12 +25,6 @@ UNPREVIEWED = """
         pki_directory: "{{ inventory_dir }}/pki"
         objects: [{apiVersion: v1, kind: ConfigMap, metadata: {name: forgotten, namespace: default}}]
 """
-SUMMARY = """
-- hosts: localhost:all
-  gather_facts: false
-  tasks:
-    - quorate.kubernetes.summary:
-"""
 FLANNEL = "/etc/kubernetes/flanneld/client.crt"
 
 
@@ -96,7 +90,7 @@ def with_unpreviewed_task(folder):
     shutil.copy(ROOT / "ansible.cfg", folder)
     text = (site := collection / "playbooks/site.yml").read_text()
     place = text.rindex("\n- ", 0, text.index("stages/unlock.yml"))
-    site.write_text(text[:place] + UNPREVIEWED + text[place:] + SUMMARY)
+    site.write_text(text[:place] + UNPREVIEWED + text[place:])
     return folder
 
 

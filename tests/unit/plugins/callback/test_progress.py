@@ -49,7 +49,7 @@ PLAYBOOK = """
   gather_facts: false
   tasks:
     - name: Restart it
-      returned: {changed: true, actions: {etcd: restart}}
+      returned: {changed: true}
 
 - name: Finish
   hosts: m1
@@ -132,10 +132,9 @@ def test_long_tasks_are_reported_at_once(output: str) -> None:
     assert "[1/4] Still running after 1 s on m1: Wait for the test" in output
 
 
-def test_summary(output: str) -> None:
-    first, *others = summary(output)
-    assert first.startswith("The run took ")
-    assert others == ["  etcd: restarted on m1, m2", "  Write a file (m1)"]
+def test_run_without_a_failure_ends_with_its_duration(output: str) -> None:
+    assert output.splitlines()[-1].startswith("The run took ")
+    assert summary(output) == []
 
 
 def test_summary_of_a_failure_has_no_secret(tmp_path: Path) -> None:
@@ -146,8 +145,8 @@ def test_summary_of_a_failure_has_no_secret(tmp_path: Path) -> None:
     assert "no_log: true" in message
     assert others == [
         "Planned changes until then:",
-        "  etcd: would be restarted on m1, m2",
-        "  Write a file (m1)",
+        "  m1, m2: restart it",
+        "  m1: write a file",
         "Next: remove the cause, then run the same command again.",
     ]
     assert "PASSWORD" not in output

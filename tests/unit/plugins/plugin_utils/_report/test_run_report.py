@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _run_report
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._run_report import Change, Failure, Started
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._run_report import Failure, Started
 
 ETCD = "/playbooks/stages/etcd.yml"
 NODES = "/playbooks/stages/nodes.yml"
@@ -70,24 +70,6 @@ def test_long_tasks(running: list[Started], since: float, now: float, lines: lis
 
 
 @pytest.mark.parametrize(
-    ("result", "changes"),
-    [
-        pytest.param({"changed": True}, [Change("m1", "Apply it", "")], id="task"),
-        pytest.param(
-            {"actions": {"kubelet": "restart", "etcd": "update"}},
-            [Change("m1", "kubelet", "restarted"), Change("m1", "etcd", "changed")],
-            id="components",
-        ),
-        pytest.param({"actions": {}}, [Change("m1", "Apply it", "")], id="no component"),
-        pytest.param({"actions": {"run evil.sh": "start", "etcd": "harm"}}, [Change("m1", "Apply it", "")], id="invented by the host"),
-        pytest.param({"actions": ["etcd"]}, [Change("m1", "Apply it", "")], id="invalid"),
-    ],
-)
-def test_changes(result: Mapping[str, Any], changes: list[Change]) -> None:
-    assert _run_report.changes("m1", "Apply it", result) == changes
-
-
-@pytest.mark.parametrize(
     ("result", "message"),
     [
         pytest.param({"msg": "no space"}, "no space", id="task"),
@@ -102,55 +84,11 @@ def test_message(result: Mapping[str, Any], message: str) -> None:
     assert _run_report.message(result) == message
 
 
-def changed(what: str, action: str = "", *, hosts: Sequence[str] = MASTERS) -> list[Change]:
-    return [Change(host, what, action) for host in hosts]
-
-
-@pytest.mark.parametrize(
-    ("done", "check", "lines"),
-    [
-        pytest.param([], False, ["Nothing had to be changed. The run took 1 min 5 s."], id="nothing"),
-        pytest.param([], True, ["Nothing would have to be changed. The check took 1 min 5 s."], id="nothing in check mode"),
-        pytest.param(
-            [
-                *changed("Install certificates"),
-                *changed("etcd", "restarted"),
-                *changed("kubelet", "started", hosts=["w1"]),
-                *changed("kube-apiserver", "restarted"),
-                *changed("kube-apiserver", "restarted"),
-            ],
-            False,
-            [
-                "The run took 1 min 5 s. Changes:",
-                "  etcd, kube-apiserver: restarted on m1, m2, m3",
-                "  kubelet: started on w1",
-                "  Install certificates (m1, m2, m3)",
-            ],
-            id="components first, by action and hosts",
-        ),
-        pytest.param(
-            changed("etcd", "restarted"),
-            True,
-            ["The check took 1 min 5 s and changed nothing. Planned changes:", "  etcd: would be restarted on m1, m2, m3"],
-            id="check mode",
-        ),
-        pytest.param(
-            [Change("m1", f"Task {number}", "") for number in range(20)],
-            False,
-            ["The run took 1 min 5 s. Changes:", *(f"  Task {number} (m1)" for number in range(8)), "  and 12 more, see above"],
-            id="ten lines at most",
-        ),
-    ],
-)
-def test_summary(done: list[Change], check: bool, lines: list[str]) -> None:
-    assert _run_report.summary(done, [], seconds=65.2, check=check) == lines
-
-
 @pytest.mark.parametrize(
     ("done", "failures", "lines"),
     [
         pytest.param(
-            changed("etcd", "restarted", hosts=["m1"]),
+            ["  m1: restart etcd"],
             [Failure("m2", "Restart etcd", "It did not become ready.\n\tlast line\x1b[2J\r\n"), Failure("m3", "Other", "Another")],
             [
                 'The run failed after 2 s on m2, in the task "Restart etcd":',
@@ -158,7 +96,7 @@ def test_summary(done: list[Change], check: bool, lines: list[str]) -> None:
                 "          last line[2J",
                 "It also failed on m3.",
                 "Changes until then:",
-                "  etcd: restarted on m1",
+                "  m1: restart etcd",
                 NEXT,
             ],
             id="first message without control characters",
@@ -177,7 +115,7 @@ def test_summary(done: list[Change], check: bool, lines: list[str]) -> None:
         ),
     ],
 )
-def test_summary_of_a_failed_run(done: list[Change], failures: list[Failure], lines: list[str]) -> None:
+def test_summary_of_a_failed_run(done: list[str], failures: list[Failure], lines: list[str]) -> None:
     assert _run_report.summary(done, failures, seconds=2.0, check=False) == lines
 
 
