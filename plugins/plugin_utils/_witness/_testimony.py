@@ -173,7 +173,7 @@ def of_data(data: Mapping[str, Any]) -> Testimony:
 
 
 def identities(bundle: str) -> Iterator[str]:
-    """The ID of each certificate or public key in a bundle, as C(_rotation.identities) has it."""
+    """The ID of each certificate or public key in a bundle, as C(_checkout.Keys) has it."""
     for block in PEM.findall(bundle):
         try:
             yield hashlib.sha256(base64.b64decode(block.encode())).hexdigest()
