@@ -106,7 +106,12 @@ def templar_with(templar: Any, **settings: Any) -> Any:
     """A copy of a templar with other settings. With C(jinja2_native), a copy in ansible-core 2.18 would turn null into the text "None"."""
     if getattr(templar, "jinja2_native", False):
         settings["finalize"] = template.AnsibleEnvironment().finalize
-    return templar.copy_with_new_env(**settings)
+    copy = templar.copy_with_new_env(**settings)
+    if hasattr(type(copy), "_query_lookup"):
+        # In ansible-core 2.18, lookups would get the variables of the original.
+        own = {"lookup": copy._lookup, "query": copy._query_lookup, "q": copy._query_lookup}
+        copy.environment.globals = {**copy.environment.globals, **own}
+    return copy
 
 
 def host_of(result: Any) -> str:

@@ -36,7 +36,8 @@ class Unknown(_component_definitions.DefinitionError):
 def identity(task_vars: Mapping[str, Any]) -> dict[str, Any]:
     """The variables that Ansible would give it."""
     return {
-        "ansible_search_path": task_vars.get("ansible_search_path") or [],
+        # Roles name the files of others by relative paths, and the task need not be in a role.
+        "ansible_search_path": [str(_templates.ROLES / "workers"), *(task_vars.get("ansible_search_path") or ())],
         "inventory_dir": task_vars["cluster_topology"]["inventory_directory"],
         "inventory_hostname": HOST,
         "role_path": str(_templates.ROLES / "artifacts"),

@@ -42,6 +42,10 @@ class ActionModule(ActionBase):
             "facts": sorted(_ansible.fact_names(task_vars["hostvars"], task_vars["inventory_hostname"])),
             "fact": _ansible.fact(task_vars["hostvars"], task_vars["inventory_hostname"], "x"),
             "lazy": lazily_read(self),
+            "lookup": [
+                templar.template(_ansible.trusted("{{ lookup('vars', 'inventory_hostname') }}"))
+                for templar in (_ansible.templar_with(self._templar, available_variables={"inventory_hostname": "copy"}), self._templar)
+            ],
             "other": _ansible.other_action(self, "ansible.builtin.fail", module="fail", arguments={"msg": "hello"}).run(task_vars=task_vars)["msg"],
             "extra": list(_ansible.extra_names(task_vars["hostvars"])),
             "play": sorted(_ansible.play_names(self)),
@@ -125,6 +129,10 @@ def test_single_fact(seen: Any) -> None:
 
 def test_only_named_keys_of_a_lazy_mapping_are_read(seen: Any) -> None:
     assert seen["results"][0]["lazy"] == ["B", ["b"]]
+
+
+def test_lookups_get_the_variables_of_their_templar(seen: Any) -> None:
+    assert seen["results"][0]["lookup"] == ["copy", "a"]
 
 
 def test_origins_of_variables(seen: Any) -> None:
