@@ -14,6 +14,7 @@ from ansible.errors import AnsibleError
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError, Link, Pinned
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import File as ObservedFile
 from ansible_collections.quorate.kubernetes.plugins.modules.artifacts import ARGUMENT_SPEC
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _groups, _host_action, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver, Unresolved
@@ -116,7 +117,9 @@ class ActionModule(_host_action.HostAction):
         result.update({key: answer[key] for key in ("observation", "warnings") if key in answer})
         if "observation" in result:
             # Components can watch some of these files. Update their digests in the fact, because later plans use it.
-            renewed = _updated_files(_observation.current(task_vars).get("files") or {}, result["observation"].get("artifacts") or {})
+            renewed = _updated_files(
+                _observation.current(task_vars).get("files") or {}, _observation.returned(result).get("artifacts") or {}
+            )
             result["observation"] = {**result["observation"], **({"files": renewed} if renewed else {})}
         result.update(_observation.with_updated_facts(result, task_vars))
 
@@ -167,9 +170,9 @@ def _space_problems(destination: str, space: Mapping[str, Any], files: Sequence[
     return [short] if short else []
 
 
-def _updated_files(files: Mapping[str, Any], artifacts: Mapping[str, str]) -> dict[str, Any]:
+def _updated_files(files: Mapping[str, ObservedFile | None], artifacts: Mapping[str, str]) -> dict[str, ObservedFile]:
     """The entries of watched files in the fact, with the digests of the files that were just installed."""
-    return {path: {**files[path], "digest": digest} for path, digest in artifacts.items() if files.get(path)}
+    return {path: {**file, "digest": digest} for path, digest in artifacts.items() if (file := files.get(path))}
 
 
 def _row(entry: Pinned) -> dict[str, Any]:

@@ -11,8 +11,9 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Pool
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _denials
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
@@ -42,7 +43,6 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "restores": {"type": "bool", "default": False},
 }
 FACT = "pki_authorities"
-EMPTY_TOPOLOGY: dict[str, Any] = {"etcd": [], "hosts": {}}
 
 
 class ActionModule(_base.LocalAction):
@@ -55,15 +55,15 @@ class ActionModule(_base.LocalAction):
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
         settings = _authority_apply.Settings(passphrase=arguments["passphrase"], days=arguments["days"], key_type=arguments["key_type"])
         observed = _observation.of_hosts(arguments["hosts"], task_vars["hostvars"], run=_observation.run_of(task_vars))
-        topology = task_vars.get("cluster_topology") or EMPTY_TOPOLOGY
-        pools = topology.get("pools") or {}
+        topology, known = _cluster_topology.find(task_vars), _cluster_topology.hosts_of(task_vars)
+        pools = topology.get("pools", {}) if topology else {}
         maker = _authority_apply.AuthorityMaker(store, settings, pools=bool(pools))
-        if moved := _moved_members.problem(topology, observed):
+        if topology and (moved := _moved_members.problem(topology, observed)):
             return {"failed": True, "msg": moved}
         hosts = {name: one.get("certificates") for name, one in observed.items()}
         _foreign_certificates.refuse(store, {name: certificates or {} for name, certificates in hosts.items()})
         denials = _denials.find(task_vars, store)
-        denials.refuse([host["name"] for host in topology["hosts"].values()] if denials.unrecorded else ())
+        denials.refuse([host["name"] for host in known.values()] if denials.unrecorded else ())
         warnings = maker.check()
         if not arguments["restores"]:
             warnings += _folder_owners.check_authorities(store, task_vars, observed, kubeconfig=arguments["kubeconfig"] or "")
@@ -72,13 +72,14 @@ class ActionModule(_base.LocalAction):
             _authority_apply.refuse_lost(maker, store, hosts)
             _workspace.refuse(store.directory, task_vars, allowed=arguments["allow_workspace"])
         # Before the keys, because a cluster with keys and without a record has the narrow pod network.
-        recorded = _scale_record.record(store, topology, apply=not self._task.check_mode)
+        recorded = _scale_record.record(store, topology, apply=not self._task.check_mode) if topology else []
         if not self._task.check_mode:
             steps = maker.carry_out() if steps else steps
             _folder_owners.claim_authorities(store, task_vars)
         warnings += denials.record(apply=not self._task.check_mode)
-        members = {name: one for name, one in observed.items() if name in topology["hosts"]}
-        repair = _rotation_repair.plan(_rotation.Rotation(store, settings), _rotation_repair.find(store, topology, members))
+        members = {name: one for name, one in observed.items() if name in known}
+        cut_off = _rotation_repair.find(store, topology, members) if topology else []
+        repair = _rotation_repair.plan(_rotation.Rotation(store, settings), cut_off)
         for step in () if self._task.check_mode else repair.steps.values():
             step.do()
         _memory.follow(store)
@@ -98,7 +99,7 @@ class ActionModule(_base.LocalAction):
         }
 
 
-def _facts(store: _authority.AuthorityStore, pools: dict[str, Any]) -> dict[str, Any]:
+def _facts(store: _authority.AuthorityStore, pools: Mapping[str, Pool]) -> dict[str, Any]:
     """Public data of the authorities for the roles. In check mode, values are empty if an authority does not exist yet."""
     facts: dict[str, Any] = {}
     for authority in _model.AUTHORITIES:

@@ -11,9 +11,10 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _keys, _snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _generations
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state
@@ -64,7 +65,7 @@ class ActionModule(_base.LocalAction):
             return {"backup": "none", "problem": ""}
         if not arguments["snapshot"]:
             return {"backup": "none", "problem": "", "warnings": [NOT_FETCHED]}
-        topology = task_vars["cluster_topology"]
+        topology = _cluster_topology.of(task_vars)
         try:
             warnings = list(_later_snapshot(Path(arguments["snapshot"]), remote=topology.get("remote") or {}))
             if not arguments["archive"]:
@@ -85,7 +86,7 @@ class ActionModule(_base.LocalAction):
         return {"backup": "whole", "problem": "", "warnings": warnings}
 
 
-def _saved_keys(arguments: Mapping[str, Any], topology: Mapping[str, Any]) -> dict[str, bytes]:
+def _saved_keys(arguments: Mapping[str, Any], topology: Topology) -> dict[str, bytes]:
     """The files of the archive. Raises an error unless the remote has the same."""
     files = _archive.open_archive(_local.read(arguments["archive"]) or b"", arguments["passphrase"])
     if topology.get("remote") and (state := _remote_state.state_of(topology, arguments)).newest_keys() != files:

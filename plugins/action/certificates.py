@@ -13,8 +13,9 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import File, Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _certificate_plan, _denials
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
@@ -85,7 +86,7 @@ class ActionModule(_host_action.HostAction):
         _note(self.notes, wanted, store, retired=[path for path in retired if path in observation["certificates"]])
         return report
 
-    def _observation(self, wanted: Sequence[Any], task_vars: dict[str, Any]) -> tuple[dict[str, Any], bool]:
+    def _observation(self, wanted: Sequence[Any], task_vars: dict[str, Any]) -> tuple[Observation, bool]:
         """The state of the certificates, and whether the host had to be contacted for it. The fact is used if it has all files."""
         fact = _observation.current(task_vars)
         certificates, files = fact.get("certificates"), fact.get("files")
@@ -146,8 +147,8 @@ class Wanted:
 
 def _refuse_expelled(store: _authority.AuthorityStore, task_vars: Mapping[str, Any]) -> None:
     """The check of the module authorities, which renew_certificates does not run."""
-    host, topology = task_vars.get("inventory_hostname", ""), task_vars.get("cluster_topology") or {}
-    _denials.find(task_vars, store).refuse([(topology.get("hosts") or {}).get(host, {}).get("name", host)])
+    host, hosts = task_vars.get("inventory_hostname", ""), _cluster_topology.hosts_of(task_vars)
+    _denials.find(task_vars, store).refuse([hosts[host].get("name", host) if host in hosts else host])
 
 
 def _note(notes: _journal.Notes, wanted: Wanted, store: _authority.AuthorityStore, *, retired: Sequence[str]) -> None:
@@ -163,7 +164,7 @@ def _note(notes: _journal.Notes, wanted: Wanted, store: _authority.AuthorityStor
     _preview.predict(notes.task, {path: hashlib.sha256(text.encode()).hexdigest() for path, text in bundles.items()})
 
 
-def _predicted(wanted: Wanted, store: _authority.AuthorityStore) -> dict[str, Any]:
+def _predicted(wanted: Wanted, store: _authority.AuthorityStore) -> dict[str, File | None]:
     """The expected state of changed bundles in check mode, so that restarts are predicted. Skips authorities that do not exist yet."""
     bundles = [bundle for bundle in wanted.trust_with_steps() if all(store.exists(authority) for authority in bundle.authorities)]
     return {

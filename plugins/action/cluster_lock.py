@@ -17,7 +17,7 @@ from ansible.errors import AnsibleError
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import time_stamp, try_lock
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import wait_until
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base, _host_action
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _folder, _holder, _keeper, _run_lock
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document, _files, _memory
@@ -103,7 +103,7 @@ class ActionModule(_host_action.HostAction):
 
     def _follow(self, answer: _claim.Answer, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Bring the records of the control node up to those of a host."""
-        host, directory = arguments["host"], task_vars["cluster_topology"]["directory"]
+        host, directory = arguments["host"], _cluster_topology.of(task_vars)["directory"]
         document = _document.verified(answer.records, secrets=_memory.read().secrets)
         update = _files.update(directory, document.records if document else {}, source="the cluster")
         with _memory.changing() as memory:

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import wait_until
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _folder, _keeper
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document, _files, _memory
@@ -33,7 +33,7 @@ class ActionModule(_base.LocalAction):
         if self._task.check_mode or not lock.claim() or not _memory.read().secrets:
             return {"records": []}
         try:
-            own = _document.Document(records=_files.advance(task_vars["cluster_topology"]["directory"]))
+            own = _document.Document(records=_files.advance(_cluster_topology.of(task_vars)["directory"]))
         except _local.LocalError as error:
             raise _base.Refused(str(error)) from error
         with _memory.changing() as memory:

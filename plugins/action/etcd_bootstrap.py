@@ -9,7 +9,10 @@ import dataclasses
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Etcd, EtcdEvents, Observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _bootstrap_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _observation_options
 
@@ -19,7 +22,7 @@ KUBERNETES_COMPONENTS = frozenset(["kube-apiserver", "kubelet"])
 
 
 def decisions(
-    topology: Mapping[str, Any], hostvars: Mapping[str, Any], *, data: str, cluster: str, token: str
+    topology: Topology, hostvars: Mapping[str, Any], *, data: str, cluster: str, token: str
 ) -> dict[str, _bootstrap_plan.Decision]:
     """What each reachable etcd host does."""
     observed = _observation.of_hosts([*topology["etcd"], *topology["hosts"]], hostvars, run=topology["run"])
@@ -36,32 +39,36 @@ def decisions(
 
 
 def decisions_for_events(
-    topology: Mapping[str, Any], hostvars: Mapping[str, Any], *, cluster: str, token: str
+    topology: Topology, hostvars: Mapping[str, Any], *, cluster: str, token: str
 ) -> dict[str, _bootstrap_plan.Decision]:
     observed = _observation.of_hosts(topology["etcd"], hostvars, run=topology["run"])
     hosts = {name: _seen_for_events(observed[name]) if observed.get(name) else None for name in topology["etcd"]}
     return _bootstrap_plan.decide_for_events(hosts, initial_cluster=cluster, token=token)
 
 
-def _seen(observed: Mapping[str, Any], data: str) -> _bootstrap_plan.Observation:
-    member = {**(observed.get("etcd") or {}), "data": _has_log(observed["probes"], data)}
-    return _of_member(observed, member, component="etcd", path=BOOTSTRAP)
+def _seen(observed: Observation, data: str) -> _bootstrap_plan.Observation:
+    return _of_member(observed, observed.get("etcd"), has_data=_has_log(observed["probes"], data), component="etcd", path=BOOTSTRAP)
 
 
-def _seen_for_events(observed: Mapping[str, Any]) -> _bootstrap_plan.Observation:
-    return _of_member(observed, observed.get("etcd_events") or {}, component="etcd-events", path=_observation_options.EVENTS_BOOTSTRAP)
+def _seen_for_events(observed: Observation) -> _bootstrap_plan.Observation:
+    member = observed.get("etcd_events")
+    has_data = bool(member and member.get("data"))
+    return _of_member(observed, member, has_data=has_data, component="etcd-events", path=_observation_options.EVENTS_BOOTSTRAP)
 
 
-def _of_member(observed: Mapping[str, Any], member: Mapping[str, Any], *, component: str, path: str) -> _bootstrap_plan.Observation:
+def _of_member(
+    observed: Observation, member: Etcd | EtcdEvents | None, *, has_data: bool, component: str, path: str
+) -> _bootstrap_plan.Observation:
     bootstrap = _bootstrap_plan.parse_bootstrap((observed["contents"] or {}).get(path) or "")
-    unit = (observed["components"].get(component) or {}).get("unit") or {}
+    installed = observed["components"].get(component)
+    state = installed.get("unit", {}).get("active") if installed else None
     return dataclasses.replace(
         bootstrap,
-        data=bool(member.get("data")),
-        running=unit.get("active") in ("active", "activating"),
-        started=unit.get("active") == "active",
-        cluster_id=member.get("cluster") or "",
-        quorum=bool(member.get("quorum")),
+        data=has_data,
+        running=state in ("active", "activating"),
+        started=state == "active",
+        cluster_id=(member.get("cluster") if member else None) or "",
+        quorum=bool(member and member.get("quorum")),
     )
 
 
@@ -87,7 +94,7 @@ class ActionModule(_base.LocalAction):
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        topology, hostvars = task_vars["cluster_topology"], task_vars["hostvars"]
+        topology, hostvars = _cluster_topology.of(task_vars), task_vars["hostvars"]
         if arguments["events"]:
             found = decisions_for_events(topology, hostvars, cluster=arguments["cluster"], token=arguments["token"])
         else:

@@ -5,12 +5,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _exposure
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization, _expulsion_report
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
@@ -32,16 +34,17 @@ class ActionModule(_api.ApiAction):
         if result.get("failed"):
             return result
         exposed = _exposure.ExposedSecrets(tuple(result.get("service_accounts") or ()), tuple(result.get("secrets") or ()))
-        topology = task_vars.get("cluster_topology") or {}
-        unreachable_masters = [name for name in topology.get("masters") or () if name not in arguments["servers"]]
+        topology = _cluster_topology.find(task_vars)
+        masters = topology.get("masters", []) if topology else []
+        unreachable_masters = [name for name in masters if name not in arguments["servers"]]
         return {
             **result,
             "report": _expulsion_report.report(
                 names,
-                kinds=_kinds(names, topology),
+                kinds=_kinds(names, topology) if topology else set(),
                 exposed=exposed,
                 unreachable_masters=unreachable_masters,
-                has_pools=bool(topology.get("pools")),
+                has_pools=bool(topology and topology.get("pools")),
             ),
         }
 
@@ -56,7 +59,7 @@ def _users(names: Sequence[str], store: _authority.AuthorityStore) -> list[dict[
     return found
 
 
-def _kinds(names: Sequence[str], topology: Mapping[str, Any]) -> set[str]:
+def _kinds(names: Sequence[str], topology: Topology) -> set[str]:
     """Roles of the hosts in the cluster. Includes hosts that are being removed."""
     known = {**(topology.get("hosts") or {}), **(topology.get("leaving") or {})}
     of_pools = topology.get("pools") and set(names).difference(map(node_name, known))

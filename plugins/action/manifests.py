@@ -12,7 +12,9 @@ from typing import Any
 import yaml
 from ansible.errors import AnsibleActionFail
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan, _object_record
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
@@ -48,17 +50,17 @@ def objects_of(arguments: dict[str, Any], texts: Iterable[str] = ()) -> list[Any
     return plain
 
 
-def is_applied(arguments: Mapping[str, Any], objects: Iterable[Mapping[str, Any]], observed: Iterable[Mapping[str, Any]]) -> bool:
+def is_applied(arguments: Mapping[str, Any], objects: Iterable[Mapping[str, Any]], observed: Iterable[Observation]) -> bool:
     """Whether the facts of any master show that all objects already match. The objects belong to the cluster, so one master is enough."""
     if arguments.get("state", "present") != "present":
         return False
     wanted = _object_record.wanted_digest(objects, manager=arguments.get("field_manager", "quorate"))
-    return any((one.get("objects") or {}).get(arguments.get("record")) == wanted for one in observed)
+    return any((one.get("objects") or {}).get(arguments.get("record", "")) == wanted for one in observed)
 
 
-def observed(task_vars: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+def observed(task_vars: Mapping[str, Any]) -> list[Observation]:
     """Facts of the masters. Workers are not trusted: a compromised one could claim that RBAC objects exist."""
-    hosts = (task_vars.get("cluster_topology") or {}).get("hosts") or {}
+    hosts = _cluster_topology.hosts_of(task_vars)
     masters = [name for name, host in hosts.items() if "master" in host["kinds"]]
     return list(_observation.of_hosts(masters, task_vars.get("hostvars") or {}, run=_observation.run_of(task_vars)).values())
 

@@ -8,8 +8,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan, _node_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _journal, _means
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
@@ -42,7 +45,7 @@ def _united(before: _api.Result, now: _api.Result, key: str) -> list[Any]:
     return [*known, *(entry for entry in now.get(key) or [] if entry not in known)]
 
 
-def is_satisfied(arguments: Mapping[str, Any], observed: Mapping[str, Mapping[str, Any]]) -> bool:
+def is_satisfied(arguments: Mapping[str, Any], observed: Mapping[str, Observation]) -> bool:
     """Whether the facts show that the nodes already have everything that the task asks for.
 
     Args:
@@ -52,7 +55,7 @@ def is_satisfied(arguments: Mapping[str, Any], observed: Mapping[str, Mapping[st
     state = arguments.get("state", "present")
     if state not in COMPARED:
         return False
-    nodes = {name: one["node"] for name, one in observed.items() if one.get("node")}
+    nodes = {name: node for name, one in observed.items() if (node := one.get("node"))}
     wants = _node_plan.all_wanted(arguments)
     if _node_plan.changes(state, wants, nodes, by="", force=False):
         return False
@@ -70,7 +73,7 @@ class ActionModule(_api.ApiAction):
         arguments = self.public_arguments()
         result = self._run(arguments, task_vars)
         if result.get("changed"):
-            _note(self.notes, arguments, reported=result.get("nodes") or (), topology=task_vars.get("cluster_topology") or {})
+            _note(self.notes, arguments, reported=result.get("nodes") or (), topology=_cluster_topology.find(task_vars))
         return result
 
     def _run(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -90,10 +93,11 @@ class ActionModule(_api.ApiAction):
         return _results.with_former_names("node", done)
 
 
-def _note(notes: _journal.Notes, arguments: Mapping[str, Any], *, reported: Iterable[str], topology: Mapping[str, Any]) -> None:
+def _note(notes: _journal.Notes, arguments: Mapping[str, Any], *, reported: Iterable[str], topology: Topology | None) -> None:
     """Names come from the task. The master only says which nodes differ."""
     wants, state = {want.name: want for want in _node_plan.all_wanted(arguments)}, arguments.get("state", "present")
-    host_of = {host["name"]: name for part in ("hosts", "leaving") for name, host in (topology.get(part) or {}).items()}
+    parts = (topology.get("hosts"), topology.get("leaving")) if topology else ()
+    host_of = {host["name"]: name for part in parts for name, host in (part or {}).items()}
     subject, action = CHANGES[state]
     names = sorted(wants.keys() & set(map(str, reported)) or wants)
     for want in (wants[name] for name in names if name in host_of):
@@ -104,17 +108,17 @@ def _note(notes: _journal.Notes, arguments: Mapping[str, Any], *, reported: Iter
         content, details = ([lines, want.annotations], lines) if state == "present" else (None, [])
         notes.add(kind="node", name=subject, action=action, content=content, details=details, host=host_of[want.name])
     # Machines come and go, so their names are no part of a plan.
-    if (of_pools := [name for name in names if name not in host_of]) and topology.get("pools"):
+    if (of_pools := [name for name in names if name not in host_of]) and topology and topology.get("pools"):
         name = subject if state == "present" else "nodes"
         notes.add(kind="pools", name=name, action=action, details=of_pools, host=_journal.CLUSTER, serves=_means.of_pools(topology))
 
 
-def _observed(task_vars: Mapping[str, Any], arguments: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
+def _observed(task_vars: Mapping[str, Any], arguments: Mapping[str, Any]) -> dict[str, Observation]:
     """Facts of this run about the nodes of the task, by the name of the node."""
     if arguments.get("state", "present") not in COMPARED:
         return {}
     wanted = {*(want.name for want in _node_plan.all_wanted(arguments)), *(arguments.get("wait_ready") or ())}
-    hosts = (task_vars.get("cluster_topology") or {}).get("hosts") or {}
+    hosts = _cluster_topology.hosts_of(task_vars)
     names = {host: entry["name"] for host, entry in hosts.items() if entry["name"] in wanted}
     observed = _observation.of_hosts(names, task_vars.get("hostvars") or {}, run=_observation.run_of(task_vars))
     return {names[host]: one for host, one in observed.items()}

@@ -9,16 +9,17 @@ import hashlib
 import json
 import os
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import Any, ClassVar
+from typing import Any, ClassVar, Literal
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _plan_markdown
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _gate, _plan_file, _run_plan
 
-OUTPUTS = ("json", "markdown")
+PlanFile = Literal["json", "markdown", "approved"]
+OUTPUTS: tuple[PlanFile, ...] = ("json", "markdown")
 NEW_PLAN = "Make a new plan with --check and cluster_plan_json, and review it."
 INCOMPLETE_PREVIEW = "No plan was written, because a run would make changes that its preview does not show:"
 AFTER_INCOMPLETE_PREVIEW = (
@@ -34,11 +35,12 @@ class Pipeline:
         self._arguments = arguments
         self._task_vars = task_vars
         self._display = display
-        self._topology = task_vars["cluster_topology"]
+        self._topology = _cluster_topology.of(task_vars)
         self._settings = self._topology["pipeline"]
 
     def begun(self) -> dict[str, Any]:
-        for_checks = [f"cluster_plan_{name}" for name in (*OUTPUTS, "fail_on_drift") if self._settings[name]]
+        for_checks = [f"cluster_plan_{name}" for name in OUTPUTS if self._settings[name]]
+        for_checks += ["cluster_plan_fail_on_drift"] if self._settings["fail_on_drift"] else []
         if for_checks and not self._task_vars["ansible_check_mode"]:
             raise _base.Refused(f"Nothing was changed, because only a run with --check takes {' and '.join(for_checks)}.")
         paths = [os.path.realpath(path) for path in self._paths((*OUTPUTS, "approved")).values()]
@@ -71,7 +73,7 @@ class Pipeline:
         if beyond := _gate.beyond(change.key for change in changes):
             raise _base.Refused("\n".join([INCOMPLETE_PREVIEW, *beyond, AFTER_INCOMPLETE_PREVIEW]))
         plan = self._document(changes)
-        texts = {"markdown": _plan_markdown.render(plan), "json": json.dumps(plan, indent=1) + "\n"}
+        texts: dict[PlanFile, str] = {"markdown": _plan_markdown.render(plan), "json": json.dumps(plan, indent=1) + "\n"}
         # The JSON comes last, because it tells a pipeline that the check has not failed.
         for name, path in self._paths(texts).items():
             _local.write_private(path, texts[name].encode())
@@ -83,7 +85,7 @@ class Pipeline:
         self._display(verdict)
         return {"result": plan["result"]}
 
-    def _paths(self, names: Iterable[str]) -> dict[str, str]:
+    def _paths(self, names: Iterable[PlanFile]) -> dict[PlanFile, str]:
         return {name: os.path.abspath(os.path.expanduser(self._settings[name])) for name in names if self._settings[name]}
 
     def _key(self) -> bytes:

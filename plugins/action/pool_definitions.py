@@ -10,12 +10,12 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions, _pool_definitions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _tokens
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _objects, _program
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _pool_settings
@@ -51,11 +51,11 @@ class ActionModule(_base.Action):
                 return {"failed": True, "msg": f"The pools were not changed: {error}"}
             given.update(objects=objects, record="pools")
         if not self._task.check_mode:
-            _record_tokens(task_vars.get("cluster_topology") or {}, former=arguments["former"])
+            _record_tokens(_cluster_topology.of(task_vars), former=arguments["former"])
         return {**self.perform_other(MANIFESTS, given, task_vars), "revisions": revisions}
 
     def _objects(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> tuple[list[dict[str, Any]], dict[str, str]]:
-        topology, agent = plain(task_vars["cluster_topology"]), _program.archive("agent")
+        topology, agent = _cluster_topology.copy_of(task_vars), _program.archive("agent")
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["pki_passphrase"])
         topology = {**topology, "leaving": {}} if arguments["hosts_have_left"] else topology
         objects = [_objects.of_approver(topology, forget_after=arguments["forget_after"], flannel_prefix=arguments["flannel_prefix"])]
@@ -71,7 +71,7 @@ class ActionModule(_base.Action):
         return objects, revisions
 
 
-def _record_tokens(topology: Mapping[str, Any], *, former: Sequence[str]) -> None:
+def _record_tokens(topology: Topology, *, former: Sequence[str]) -> None:
     """Note which tokens end, before they do. The next version of a deleted pool is one after that which the witnesses have."""
     folder = topology.get("directory", "")
     heard = [one["pools"].get("token_versions", {}) for one in _memory.read().heard if one["host"] in topology["masters"]]

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _journal, _means
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
@@ -29,7 +30,7 @@ class ActionModule(_api.ApiAction):
         if result.get("changed"):
             action, serves = (
                 "reset" if arguments.get("state") == "absent" else "update",
-                _means.of_pools(task_vars.get("cluster_topology") or {}),
+                _means.of_pools(_cluster_topology.find(task_vars)),
             )
             self.notes.add(kind="pools", name="nodes", action=action, details=arguments["names"], host=_journal.CLUSTER, serves=serves)
         return result

@@ -10,6 +10,7 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _problem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _processes
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _groups
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
@@ -50,7 +51,7 @@ class ActionModule(_base.LocalAction):
                 f"--limit 'all:!{host}'. Then reboot it from another machine."
             )
         if reasons:
-            groups = [RESTARTED.get(kind, "") for kind in task_vars["cluster_topology"]["hosts"][host]["kinds"]]
+            groups = [RESTARTED.get(kind, "") for kind in _cluster_topology.of(task_vars)["hosts"][host]["kinds"]]
         else:
             groups = [UNFINISHED] if state["rebooted"] else []
         return {"reasons": reasons, **_groups.add_to_groups(self, task_vars, groups if arguments["join_groups"] else [])}

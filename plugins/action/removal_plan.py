@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import node_name
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _removal_plan
@@ -27,7 +28,7 @@ class ActionModule(_base.LocalAction):
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        topology, hostvars = task_vars["cluster_topology"], task_vars["hostvars"]
+        topology, hostvars = _cluster_topology.of(task_vars), task_vars["hostvars"]
         state = _removal_plan.ClusterState(
             leaving={name: host["kinds"] for name, host in topology["leaving"].items()},
             inventory=list(hostvars),

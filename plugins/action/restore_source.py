@@ -13,6 +13,7 @@ from typing import Any, ClassVar
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _tokens
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
     _backups,
@@ -24,6 +25,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
     _snapshot,
     _snapshot_files,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Pool
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets, _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _value_checks
 
@@ -58,7 +60,7 @@ class ActionModule(_base.LocalAction):
             usage = f"Name a snapshot with -e restore_snapshot=PATH. The playbooks save them in {backups.snapshot_directory}."
             raise _base.Refused(f"Nothing was changed. {error} {usage}") from None
         try:
-            found = self._fit(path, backups, arguments, pools=task_vars["cluster_topology"]["pools"])
+            found = self._fit(path, backups, arguments, pools=_cluster_topology.of(task_vars)["pools"])
         except (_snapshot.SnapshotError, _authority.AuthorityError, _x509.X509Error) as error:
             raise _base.Refused(f"Nothing was {'changed' if arguments['state'] == 'checked' else 'stopped'}. {error}") from None
         newest = backups.newest_local() if arguments["snapshot"] == _backups.LATEST else None
@@ -67,7 +69,7 @@ class ActionModule(_base.LocalAction):
         del facts["problem"]
         return {**facts, **found, "snapshot": str(path), "minimum_revision": _snapshot_plan.revision_at(time.time())}
 
-    def _fit(self, path: Path, backups: _backups.Backups, arguments: Mapping[str, Any], *, pools: Mapping[str, Any]) -> dict[str, Any]:
+    def _fit(self, path: Path, backups: _backups.Backups, arguments: Mapping[str, Any], *, pools: Mapping[str, Pool]) -> dict[str, Any]:
         store = _authority.AuthorityStore(backups.pki_directory, backups.pki_passphrase)
         is_own = _value_checks.ENCRYPTION_FLAG in arguments["api_server_flags"]
         needs = _snapshot.needs(_snapshot.values(path))
@@ -104,7 +106,7 @@ def _keys_of(store: _authority.AuthorityStore) -> list[_encryption.Key]:
 
 
 def _current(
-    store: _authority.AuthorityStore, arguments: Mapping[str, Any], *, key: _encryption.Key | None, pools: Mapping[str, Any]
+    store: _authority.AuthorityStore, arguments: Mapping[str, Any], *, key: _encryption.Key | None, pools: Mapping[str, Pool]
 ) -> _restore_plan.Current:
     has_own_signing_keys = any(flag in arguments["api_server_flags"] for flag in TOKEN_KEY_FLAGS)
     has_tokens = store.read(_authority.TOKEN_KEY) is not None
@@ -133,7 +135,7 @@ def _older_authority(store: _authority.AuthorityStore, plan: _restore_plan.Plan)
             yield f"{store.directory} lacks the newer CA {_x509.subject_name(certificate)}."
 
 
-def _older_tokens(pools: Mapping[str, Any], plan: _restore_plan.Plan) -> Iterator[str]:
+def _older_tokens(pools: Mapping[str, Pool], plan: _restore_plan.Plan) -> Iterator[str]:
     for name, version in plan.token_versions.items():
         if name in pools and pools[name]["token_version"] < version:
             yield f"The pool {name} has token_version {pools[name]['token_version']} in the inventory, but {version} in the snapshot."

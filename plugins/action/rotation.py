@@ -10,9 +10,10 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
@@ -63,7 +64,7 @@ class ActionModule(_base.LocalAction):
     ERRORS = (_authority.AuthorityError, _x509.X509Error, _local.LocalError)
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        topology, hostvars = task_vars["cluster_topology"], task_vars["hostvars"]
+        topology, hostvars = _cluster_topology.of(task_vars), task_vars["hostvars"]
         observed = _observation.of_hosts(topology["in_use"], hostvars, run=topology["run"])
         # A host that was lost later still has the observation of an earlier stage.
         if missing := [host for host, one in observed.items() if not one or host not in task_vars["ansible_play_hosts"]]:
@@ -159,7 +160,7 @@ def _not_read(what: str, module: str, variable: str) -> str:
     return f"The old key was not dropped, because this run has not read {what}. Run the playbook rotate_keys, or register {module} as {variable} first."
 
 
-def _without_renewal(store: _authority.AuthorityStore, observations: Iterable[Mapping[str, Any]]) -> list[str]:
+def _without_renewal(store: _authority.AuthorityStore, observations: Iterable[Observation]) -> list[str]:
     """Authorities whose certificates on hosts have expired and cannot be renewed, because the key of the authority is lost."""
     found = [entry for one in observations for entry in (one.get("certificates") or {}).values()]
 
@@ -170,7 +171,7 @@ def _without_renewal(store: _authority.AuthorityStore, observations: Iterable[Ma
     return [name for name in _model.AUTHORITIES if store.is_without_key(name) and has_expired(name)]
 
 
-def _signing_key_age(observations: Iterable[Mapping[str, Any]]) -> float:
+def _signing_key_age(observations: Iterable[Observation]) -> float:
     """Seconds since the last API server got the key that signs tokens now. All tokens of the old key have expired if none lives longer."""
     files = [(one.get("files") or {}).get(_host_files.SIGNING_KEY) for one in observations]
     return time.time() - max((file["changed"] for file in files if file), default=time.time())

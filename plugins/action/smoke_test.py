@@ -11,12 +11,14 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _model, _objects
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _smoke_report
 
 
-def cluster_arguments(topology: Mapping[str, Any], *, master: str, hosts: list[str]) -> dict[str, Any]:
+def cluster_arguments(topology: Topology, *, master: str, hosts: list[str]) -> dict[str, Any]:
     """The options of the module that follow from the topology and the hosts of the play. They have the names of nodes, not of hosts."""
     chosen = {master, *hosts}
     names = {host: topology["hosts"][host]["name"] for host in topology["nodes"]}
@@ -38,7 +40,7 @@ class ActionModule(_api.ApiAction):
             outcomes = self._run_checks(task_vars)
         except _authority.AuthorityError as error:
             return {"failed": True, "msg": str(error)}
-        verdict = _smoke_report.verdict(outcomes, cluster=task_vars["cluster_topology"]["name"], preview=self._task.check_mode)
+        verdict = _smoke_report.verdict(outcomes, cluster=_cluster_topology.of(task_vars)["name"], preview=self._task.check_mode)
         self._display.display("\n".join(["", *_smoke_report.report(outcomes), "", verdict]))
         return {
             "changed": any(outcome.changed for outcome in outcomes.values()),
@@ -52,7 +54,7 @@ class ActionModule(_api.ApiAction):
         arguments = {
             **self.public_arguments(),
             "identity": self.identity(task_vars),
-            **cluster_arguments(task_vars["cluster_topology"], master=master, hosts=task_vars["ansible_play_hosts_all"]),
+            **cluster_arguments(_cluster_topology.of(task_vars), master=master, hosts=task_vars["ansible_play_hosts_all"]),
         }
         outcomes: dict[str, _model.Outcome] = {}
         for number, (check, title) in enumerate(_model.CHECKS.items(), 1):

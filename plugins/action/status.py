@@ -14,12 +14,11 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import by_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _groups
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation, _rotation_repair
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _plan as _pki_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _model as _status_model
@@ -82,7 +81,7 @@ class ActionModule(_base.LocalAction):
 
 def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now: float) -> _status_model.Facts:
     """The facts that the tasks of the role status have registered, and those of the control node."""
-    topology, hostvars = plain(task_vars["cluster_topology"]), task_vars["hostvars"]
+    topology, hostvars = _cluster_topology.copy_of(task_vars), task_vars["hostvars"]
     names = [name for name in task_vars["ansible_play_hosts_all"] if name in topology["hosts"]]
     variables = {name: _read_variables(hostvars, name) for name in names}
     cluster = _registered(variables, "status_cluster")

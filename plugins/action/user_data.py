@@ -10,10 +10,10 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _user_data
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
 
@@ -37,7 +37,7 @@ class ActionModule(_base.LocalAction):
     ARGUMENT_SPEC = ARGUMENT_SPEC
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        topology = plain(task_vars["cluster_topology"])
+        topology = _cluster_topology.copy_of(task_vars)
         if not topology["pools"]:
             return {"failed": True, "msg": NO_POOLS}
         try:
@@ -64,7 +64,7 @@ class ActionModule(_base.LocalAction):
         }
 
     @staticmethod
-    def _files(arguments: Mapping[str, Any], topology: Mapping[str, Any], *, unit: str) -> dict[str, bytes]:
+    def _files(arguments: Mapping[str, Any], topology: Topology, *, unit: str) -> dict[str, bytes]:
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["pki_passphrase"])
         loader = (_templates.ROLES / "pools/files/load_agent.py").read_text(encoding="utf-8")
         # Sorted, because the order changes within a rotation.

@@ -12,8 +12,9 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record, _tokens
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
@@ -75,7 +76,7 @@ class ActionModule(_host_action.HostAction):
             memory.outdated = [{**vars(one), "kind": one.kind.name} for one in verdict.accepted if one.kind != Kind.NO_WITNESS]
         return {**result, **_warnings(verdict, purpose=arguments["purpose"])}
 
-    def _ask(self, topology: Mapping[str, Any], arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> _testimony.Testimony:
+    def _ask(self, topology: Topology, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> _testimony.Testimony:
         host, question = arguments["host"], _testimony.question(topology, all_nodes=arguments["all_nodes"])
         try:
             with _host_action.at_most(ANSWER_SECONDS):
@@ -93,12 +94,12 @@ class ActionModule(_host_action.HostAction):
 def _so_far(memory: _memory.Memory, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, begins: bool) -> _hearing.Hearing:
     workflow = task_vars.get("awx_workflow_job_name")
     return _hearing.Hearing(
-        topology=plain(task_vars["cluster_topology"]),
+        topology=_cluster_topology.copy_of(task_vars),
         keys=_checkout.Keys(**memory.keys),
         heard=[] if begins else [_testimony.of_data(one) for one in memory.heard],
         # The stages are those from before the run.
         stages={} if arguments["again"] else memory.found.rotation["stages"],
-        tokens=_tokens.parse(_files.read(task_vars["cluster_topology"]["directory"], _tokens.FILE)),
+        tokens=_tokens.parse(_files.read(_cluster_topology.of(task_vars)["directory"], _tokens.FILE)),
         unverified=memory.unverified,
         silent=list(memory.silent),
         leaving=arguments["leaving"],

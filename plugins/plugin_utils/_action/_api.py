@@ -13,7 +13,9 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action, _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
 INSTALLER = "quorate:installer"
@@ -46,9 +48,9 @@ def wait_parts(total: float) -> Iterator[tuple[float, bool]]:
         index += 1
 
 
-def identity_problem(host: str, topology: Mapping[str, Any]) -> str:
+def identity_problem(host: str, topology: Topology | None) -> str:
     """Why a host must not get a client certificate. Empty if it may. A compromised worker could use it to change other nodes."""
-    known = {**(topology.get("leaving") or {}), **(topology.get("hosts") or {})}
+    known = {**(topology.get("leaving") or {}), **(topology.get("hosts") or {})} if topology else {}
     if host not in known or "master" in known[host]["kinds"]:
         return ""
     return (
@@ -81,7 +83,7 @@ class ApiAction(_host_action.HostAction):
     def identity(self, task_vars: Mapping[str, Any]) -> dict[str, str]:
         """The client certificate for the module."""
         host = str(self._task.delegate_to or task_vars.get("inventory_hostname", ""))
-        if reason := identity_problem(host, task_vars.get("cluster_topology") or {}):
+        if reason := identity_problem(host, _cluster_topology.find(task_vars)):
             raise AnsibleActionFail(reason)
         if self._task.args.get("identity"):
             return dict(self._task.args["identity"])

@@ -13,6 +13,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._journal import CLUSTER, Key
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 
 PODS = ("node", "pods")
 """Kind and name of draining a node, ending its pods, and uncordoning it."""
@@ -30,7 +31,8 @@ def served(module: str, arguments: Mapping[str, Any], *, host: str) -> list[Key]
     return []
 
 
-def of_pools(topology: Mapping[str, Any]) -> list[Key]:
+def of_pools(topology: Topology | None) -> list[Key]:
     """What a change of the nodes of pools serves. A machine may join between the preview and the new revision."""
-    objects = [f"Secret {_pools.NAMESPACE}/{_pools.secret_name(pool)}" for pool in topology.get("pools") or ()]
+    pools = topology.get("pools", {}) if topology else {}
+    objects = [f"Secret {_pools.NAMESPACE}/{_pools.secret_name(pool)}" for pool in pools]
     return [(CLUSTER, "object", name) for name in (*objects, f"ConfigMap {_pools.NAMESPACE}/{_pools.APPROVER_OBJECT}")]

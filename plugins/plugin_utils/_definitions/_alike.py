@@ -15,7 +15,7 @@ import dataclasses
 import functools
 import json
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from typing import Any
+from typing import Any, Literal
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
@@ -25,7 +25,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _plan as _components_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import (
     _certificate_plan,
     _component_definitions,
@@ -41,7 +42,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _de
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _reader, _templates
 
 # YAML and systemd need no quotes for them, as for ordinary names and addresses.
-MARKS = {"name": "quorate-mark-of-name", "address": "quorate-mark-of-address", "address_ipv6": "quorate-mark-of-ipv6"}
+MARKS: Mapping[Literal["name", "address", "address_ipv6"], str] = {
+    "name": "quorate-mark-of-name",
+    "address": "quorate-mark-of-address",
+    "address_ipv6": "quorate-mark-of-ipv6",
+}
 
 ERRORS = (
     AnsibleError,
@@ -62,7 +67,7 @@ class Worker:
     """A worker that may have no changes. C(entry) is its part of the topology."""
 
     name: str
-    entry: Mapping[str, Any]
+    entry: Host
     observation: Observation
     variable_names: tuple[str, ...]
 
@@ -105,7 +110,7 @@ def unchanged(action: ActionBase, task_vars: Mapping[str, Any], *, hosts: Iterab
 
 def _sorted_by_settings(action: ActionBase, task_vars: Mapping[str, Any], hosts: Iterable[str]) -> dict[str, list[Worker]]:
     """The running workers, by the values of their settings as JSON."""
-    topology, hostvars = task_vars["cluster_topology"], task_vars["hostvars"]
+    topology, hostvars = _cluster_topology.of(task_vars), task_vars["hostvars"]
     of_play = {name: task_vars[name] for name in _ansible.play_names(action) if name in task_vars}
     # Those of all roles, because the roles of a worker read some of others. A passphrase may be costly to look up.
     names = {name for name in _expressions.known().specs if not _reader.IN_TOPOLOGY.fullmatch(name) and "passphrase" not in name}
@@ -133,7 +138,7 @@ def stand_in_for(
     action: ActionBase, task_vars: Mapping[str, Any], workers: list[Worker], *, settings: Mapping[str, Any], questions: set[_views.Question]
 ) -> _stand_in.StandIn:
     """A stand-in with the facts of the first worker. It lacks all else in which the workers could differ."""
-    topology, facts = task_vars["cluster_topology"], _views.Watched(workers[0].facts, questions)
+    topology, facts = _cluster_topology.of(task_vars), _views.Watched(workers[0].facts, questions)
     names = {worker.name for worker in workers}
     # Such as the list of all workers. The stand-in is in none of them.
     common = {key: plain(value) for key, value in topology.items() if not isinstance(value, (list, dict)) or names.isdisjoint(value)}

@@ -7,9 +7,10 @@ from __future__ import annotations
 
 import hashlib
 import time
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Any, Optional
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _plan, _x509
 
@@ -33,7 +34,7 @@ class Plan:
     """Compares the state of a host with the wanted certificates and bundles."""
 
     def __init__(
-        self, store: _authority.AuthorityStore, observation: Mapping[str, Any], *, renew_before_days: float, renew: Sequence[str] = ()
+        self, store: _authority.AuthorityStore, observation: Observation, *, renew_before_days: float, renew: Sequence[str] = ()
     ) -> None:
         self._store = store
         self._certificates = observation["certificates"]

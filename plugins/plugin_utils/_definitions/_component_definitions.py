@@ -10,6 +10,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import File as ObservedFile
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
 
 
@@ -29,12 +30,13 @@ def parse(
 
 
 def differing_files(
-    entries: Iterable[Mapping[str, Any]], observed: Mapping[str, Any], templates: _templates.Templates
+    entries: Iterable[Mapping[str, Any]], observed: Mapping[str, ObservedFile | None], templates: _templates.Templates
 ) -> dict[str, str | None]:
     """The wanted digest of each file without a component whose content is not the observed one. None if it has to be absent."""
     contents = {entry["path"]: _with_text(entry, "template", "content", templates).get("content") for entry in entries}
     wanted = {path: None if text is None else hashlib.sha256(text.encode()).hexdigest() for path, text in contents.items()}
-    return {path: digest for path, digest in wanted.items() if digest != (observed.get(path) or {}).get("digest")}
+    found = {path: file.get("digest") for path in wanted if (file := observed.get(path))}
+    return {path: digest for path, digest in wanted.items() if digest != found.get(path)}
 
 
 def _rendered(entry: Mapping[str, Any], templates: _templates.Templates) -> dict[str, Any]:

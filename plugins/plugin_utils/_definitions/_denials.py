@@ -13,7 +13,7 @@ import time
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
@@ -63,13 +63,13 @@ class Denials:
 
 def find(variables: Mapping[str, Any], store: _authority.AuthorityStore, *, files: Iterable[str] = ()) -> Denials:
     """Combine the record with the observations of the masters, and with the authorization C(files) of masters that were not observed."""
-    topology, hostvars, now = variables.get("cluster_topology") or {}, variables.get("hostvars") or {}, time.time()
-    masters = topology.get("masters") or ()
+    topology, hostvars, now = _cluster_topology.find(variables), variables.get("hostvars") or {}, time.time()
+    masters = topology.get("masters", []) if topology else []
     observed = _observation.of_hosts(masters, hostvars, run=_observation.run_of(variables)).values()
     texts = [*files, *_of_witnesses(masters), *((one.get("contents") or {}).get(_authorization.PATH) or "" for one in observed)]
     denied = [one for text in texts for one in _authorization.denials(text)]
-    folder = str(topology.get("directory") or "")
-    of_topology = _expulsion.parse("\n".join((topology.get("expelled") or {}).values()))
+    folder = str(topology.get("directory") or "") if topology else ""
+    of_topology = _expulsion.parse("\n".join(topology.get("expelled", {}).values()) if topology else "")
     # Read again, because this run may have added lines since it made the topology.
     recorded = [*of_topology, *_inventory_records.expulsions(folder)]
     unrecorded = _expulsion.missing(recorded, denied, now=now, **_times(store, now=now)) if denied else []

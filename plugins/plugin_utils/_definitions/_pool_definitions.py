@@ -14,6 +14,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions, _programs, _stand_in
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions._views import Partial
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
@@ -30,7 +31,7 @@ class Definition:
         self._action = action
         self._task_vars = task_vars
         self._store = store
-        self._topology = plain(task_vars["cluster_topology"])
+        self._topology = _cluster_topology.copy_of(task_vars)
         self._name = pool
         self._pool = self._topology["pools"][pool]
 

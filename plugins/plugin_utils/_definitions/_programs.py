@@ -11,14 +11,15 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RunMemory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver
 
 
-def expand(settings: Mapping[str, Any], observation: Mapping[str, Any]) -> tuple[tuple[_plan.Artifact, ...], tuple[_plan.Artifact, ...]]:
+def expand(settings: Mapping[str, Any], observation: Observation) -> tuple[tuple[_plan.Artifact, ...], tuple[_plan.Artifact, ...]]:
     """The files that a host needs, and all files of their packages."""
-    architecture = settings["architecture"] or (observation.get("platform") or {}).get("architecture") or ""
+    architecture = settings["architecture"] or observation.get("platform", {}).get("architecture") or ""
 
     def target(kinds: frozenset[str] | None) -> _plan.Target:
         return _plan.Target(

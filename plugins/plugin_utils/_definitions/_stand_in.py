@@ -18,7 +18,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.modules import artifacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _certificate_plan, _component_definitions, _views
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _templates
 
@@ -38,7 +38,7 @@ def identity(task_vars: Mapping[str, Any]) -> dict[str, Any]:
     return {
         # Roles name the files of others by relative paths, and the task need not be in a role.
         "ansible_search_path": [str(_templates.ROLES / "workers"), *(task_vars.get("ansible_search_path") or ())],
-        "inventory_dir": task_vars["cluster_topology"]["inventory_directory"],
+        "inventory_dir": _cluster_topology.of(task_vars)["inventory_directory"],
         "inventory_hostname": HOST,
         "role_path": str(_templates.ROLES / "artifacts"),
     }
@@ -55,7 +55,7 @@ class StandIn:
     def __init__(self, action: ActionBase, variables: Mapping[str, Any], *, templates: type[_templates.Templates]) -> None:
         # ansible-core 2.18 evaluates such a variable to a text, and would read all keys for it.
         aliases = [name for name, value in variables.items() if isinstance(value, str) and value == OWN_ENTRY]
-        self._variables = {**variables, **dict.fromkeys(aliases, variables["cluster_topology"]["hosts"][HOST])}
+        self._variables = {**variables, **dict.fromkeys(aliases, _cluster_topology.of(variables)["hosts"][HOST])}
         self._evaluator = _expressions.Evaluator(action._templar, self._variables)
         self._templates = templates(action, self._variables)
 

@@ -14,6 +14,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _pool_secrets
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._templates import ROLES
 
@@ -70,7 +71,7 @@ def of_pool(pool: str, *, token: str, definition: Mapping[str, Any], agent: byte
     ]
 
 
-def of_approver(topology: Mapping[str, Any], *, forget_after: int, flannel_prefix: str) -> dict[str, Any]:
+def of_approver(topology: Topology, *, forget_after: int, flannel_prefix: str) -> dict[str, Any]:
     """The ConfigMap of the approver. Unused spares and leaving hosts keep their names and addresses too."""
     hosts = [*topology["hosts"].values(), *topology["leaving"].values()]
     of_api = [*topology["api"]["addresses"], urllib.parse.urlsplit(topology["api"]["endpoint"]).hostname]

@@ -12,6 +12,7 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 
@@ -22,11 +23,12 @@ def predict(task: _journal.Task, digests: Mapping[str, str]) -> None:
         _run_folder.append(_file(task), [dict(digests)])
 
 
-def predicted(task: _journal.Task, observation: Mapping[str, Any]) -> Mapping[str, Any]:
+def predicted(task: _journal.Task, observation: Observation) -> Observation:
     """The observation of the host with these files. In other phases it is the observation itself."""
     if task.phase != _journal.PREVIEW:
         return observation
-    files = {
+    # A file that does not exist yet gets only what the digest of the inputs needs.
+    files: dict[str, Any] = {
         path: {**(observation["files"].get(path) or {}), "digest": digest, "changed": time.time()}
         for digests in _run_folder.entries(_file(task))
         for path, digest in digests.items()
