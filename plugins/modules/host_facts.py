@@ -168,7 +168,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 ansible_facts:
-  description: The state of the host, as docs/architecture.md describes it.
+  description: The state of the host. C(plugins/module_utils/_host_observation.py) has all its fields.
   returned: always
   type: dict
   contains:
@@ -262,7 +262,7 @@ ansible_facts:
           sample: {subnet: 10.244.3.0/24, stale: its Node was deleted, silent: [], confined: false}
         system:
           description:
-            - What the preflight needs to know about the operating system and other software, as docs/architecture.md describes it.
+            - What the preflight needs to know about the operating system and other software.
           returned: always
           type: dict
         missing_artifacts:
@@ -318,7 +318,7 @@ ansible_facts:
 import os
 import shutil
 import time
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression
@@ -330,6 +330,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _f
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _network_observe, _pod_network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _observe as _kubernetes_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _observe as _pki_observe
+
+if TYPE_CHECKING:
+    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Report
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "commands": {"type": "list", "elements": "str", "default": []},
@@ -363,7 +366,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
 }
 
 
-def observe(params: dict[str, Any]) -> dict[str, Any]:
+def observe(params: dict[str, Any]) -> Report:
     """Collect all parts of the fact."""
     digests = _files.Digests().load()
     records = _components_observe.read_records()
@@ -373,7 +376,7 @@ def observe(params: dict[str, Any]) -> dict[str, Any]:
     stale = pod_network["stale"] if pod_network else ""
     artifacts = _artifacts_observe.observe_artifacts()
     used = records.get("etcd", {}).get("directories", [])
-    observation = {
+    observation: Report = {
         "platform": _platform.describe(),
         "compressions": [_compression.FORMAT],
         "clock": time.time(),

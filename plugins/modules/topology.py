@@ -94,8 +94,6 @@ options:
       - ID of the run, if it already has one. Facts that were collected with this ID stay valid.
     type: str
     default: ""
-notes:
-  - The page C(docs/architecture.md) of the collection says what the roles read from the topology.
 """
 
 EXAMPLES = r"""
@@ -118,7 +116,7 @@ converted:
   type: dict
   sample: {m1: [masters_admission_plugins]}
 topology:
-  description: The topology, as docs/architecture.md describes it.
+  description: The topology. C(plugins/plugin_utils/_cluster_topology.py) has all its fields.
   returned: success
   type: dict
   contains:
@@ -164,7 +162,7 @@ topology:
       type: dict
       sample: {pods: 10.244.0.0/16, services: 10.96.0.0/16}
     network:
-      description: The pod network, the networks of both address families, and the defaults that follow from them. See docs/architecture.md.
+      description: The pod network, the networks of both address families, and the defaults that follow from them.
       returned: success
       type: dict
       sample: {plugin: flannel, pods: [10.244.0.0/14], services: [10.96.0.0/16], proxy_mode: nftables}

@@ -6,18 +6,21 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _units
 
+if TYPE_CHECKING:
+    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Component, File
+
 
 class Installed(NamedTuple):
     """These sections of an observation."""
 
-    components: dict[str, Any]
-    files: dict[str, Any]
+    components: dict[str, Component]
+    files: dict[str, File | None]
     unmanaged_services: list[str]
 
 
@@ -29,7 +32,7 @@ def observe(records: Mapping[str, Mapping[str, Any]], *, services: Iterable[str]
     return Installed({name: one for name, one in found["components"].items() if name not in unmanaged}, found["files"], unmanaged)
 
 
-def with_stale_network(components: Mapping[str, Any], *, recorded: Iterable[str], reason: str) -> dict[str, Any]:
+def with_stale_network(components: Mapping[str, Component], *, recorded: Iterable[str], reason: str) -> dict[str, Component]:
     """If the pods of a node need new addresses, kubelet and the components of the pod network have drifted."""
     stale = {*_component_table.of_pod_network(), "kubelet"}.intersection(recorded) if reason else set()
     return {name: {**one, "drift": [reason]} if name in stale else one for name, one in components.items()}

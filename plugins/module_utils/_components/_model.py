@@ -14,7 +14,10 @@ import dataclasses
 import hashlib
 import re
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from ansible_collections.quorate.kubernetes.plugins.module_utils import _host_observation
 
 UNIT_DIRECTORY = "/etc/systemd/system"
 INPUTS_VARIABLE = "QUORATE_INPUTS"
@@ -196,7 +199,7 @@ class Facts:
     """
 
     unit: Unit
-    files: Mapping[str, Mapping[str, Any] | None]
+    files: Mapping[str, _host_observation.File | None]
     directories: Mapping[str, Sequence[str] | None]
     user: bool = True
     recorded: tuple[str, ...] = ()
@@ -297,12 +300,14 @@ def inputs_file(component: Component, digest: str) -> File:
     return File(component.inputs_path, f"[Service]\nEnvironment={INPUTS_VARIABLE}={digest}\n", mode="0600")
 
 
-def facts_from_observation(component: Component, observation: Mapping[str, Any]) -> Facts:
+def facts_from_observation(component: Component, observation: _host_observation.Observation) -> Facts:
     """Facts about a component from an observation. What is not in the observation counts as absent, so that no step is missed."""
-    found = (observation.get("components") or {}).get(component.name) or {}
+    found, files = (observation.get("components") or {}).get(component.name), observation.get("files") or {}
+    if not found:
+        return Facts(unit=Unit(), files=files, directories={}, user=False)
     return Facts(
         unit=Unit(**found.get("unit", {})),
-        files=observation.get("files") or {},
+        files=files,
         directories=found.get("directories", {}),
         user=found.get("users", {}).get(component.user, False),
         recorded=tuple(found.get("recorded", ())),

@@ -13,11 +13,14 @@ import re
 import socket
 import ssl
 from collections.abc import Iterable, Mapping
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _drift, _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _processes, _units, _users
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
+
+if TYPE_CHECKING:
+    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Component, Observation
 
 RECORDS = _files.STATE_DIRECTORY + "/components"
 
@@ -61,12 +64,12 @@ def ready_of(record: Mapping[str, Any]) -> _model.Ready | None:
     return _model.Ready(**{**known, "paths": tuple(known["paths"])}) if known else None
 
 
-def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]], digests: _files.Digests) -> dict[str, Any]:
+def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]], digests: _files.Digests) -> Observation:
     """The sections C(files) and C(components) of an observation, for the named components. Their records say what to look at."""
     names = list(names)
     states = _units.unit_states(f"{name}.service" for name in names)
     files: dict[str, Any] = {}
-    components: dict[str, Any] = {}
+    components: dict[str, Component] = {}
     for name in names:
         record = records.get(name, {})
         inputs_path = _model.Component(name=name).inputs_path
@@ -75,8 +78,9 @@ def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]], dige
         for path in record.get("watch", []):
             # For a symbolic link the content of its target matters.
             files.setdefault(path, _file_facts(os.path.realpath(path), digests))
+        unit: Any = dataclasses.asdict(_unit(states[f"{name}.service"], files[inputs_path], inputs_path))
         components[name] = {
-            "unit": dataclasses.asdict(_unit(states[f"{name}.service"], files[inputs_path], inputs_path)),
+            "unit": unit,
             "directories": {path: _files.directory_state(path) for path in record.get("directories", [])},
             "users": {user: _users.user_exists(user) for user in record.get("users", [])},
             "recorded": list(record.get("files", [])),

@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import re
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import (
     ABSENT,
@@ -21,6 +21,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components._mo
     inputs_file,
     reload_digest,
 )
+
+if TYPE_CHECKING:
+    from ansible_collections.quorate.kubernetes.plugins.module_utils import _host_observation
 
 UNCHANGED = "unchanged"
 START = "start"
@@ -62,7 +65,7 @@ def plan(component: Component, facts: Facts) -> list[ComponentStep]:
     return steps + _plan_unit(component, facts, digest)
 
 
-def plans(components: Iterable[Component], observation: Mapping[str, Any]) -> list[list[ComponentStep]]:
+def plans(components: Iterable[Component], observation: _host_observation.Observation) -> list[list[ComponentStep]]:
     """The steps for each component, planned from the fact host_observation of its host."""
     return [plan(component, facts_from_observation(component, observation)) for component in components]
 
@@ -132,9 +135,7 @@ def _why_restart(component: Component, facts: Facts, digest: str) -> str:
     altered = [
         file.path
         for file in component.written()
-        if file.restart
-        and _differs(file, facts.files.get(file.path)) == "content"
-        and (facts.files.get(file.path) or {})["changed"] < unit.started
+        if file.restart and (found := facts.files.get(file.path)) and _differs(file, found) == "content" and found["changed"] < unit.started
     ]
     if altered:
         return f"it was started with an altered {', '.join(altered)}"
@@ -178,13 +179,14 @@ def _plan_absent(component: Component, facts: Facts) -> list[ComponentStep]:
     return steps + [ComponentStep("remove", path) for path in paths if facts.files.get(path)]
 
 
-def _differs(file: File, found: Mapping[str, Any] | None) -> str:
+def _differs(file: File, found: _host_observation.File | None) -> str:
     """How a file differs from its definition: C(absent), C(content) or its wrong attributes; empty if it does not."""
     if not found:
         return "absent"
     if found["digest"] != file.digest:
         return "content"
-    wrong = [f"{name} {found[name]}" for name in ("mode", "owner", "group") if found[name] != getattr(file, name)]
+    attributes = {"mode": found["mode"], "owner": found["owner"], "group": found["group"]}
+    wrong = [f"{name} {value}" for name, value in attributes.items() if value != getattr(file, name)]
     return ", ".join(wrong)
 
 

@@ -10,9 +10,12 @@ import os
 import platform
 import re
 import time
-from typing import Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _processes
+
+if TYPE_CHECKING:
+    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Reboot
 
 RECORD = f"{_files.STATE_DIRECTORY}/reboot"
 """The playbook reboot writes the boot ID into this file on each host that it will reboot. It deletes the file after the last step of the host."""
@@ -21,7 +24,7 @@ UPDATED_PACKAGE = re.compile(r"^ +\* (\S+)$", re.MULTILINE)
 KERNEL = "/boot/vmlinuz-"
 
 
-def observe(root: str = "") -> dict[str, Any]:
+def observe(root: str = "") -> Reboot:
     """The section C(reboot) of an observation. The paths are below `root`."""
     packages = _packages_of_debian(root) or _packages_of_dnf()
     reasons = [f"updated packages need it: {', '.join(packages)}"] if packages else []

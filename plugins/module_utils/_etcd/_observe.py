@@ -9,10 +9,13 @@ import json
 import os
 import re
 from collections.abc import Sequence
-from typing import Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _log
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http
+
+if TYPE_CHECKING:
+    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Etcd, EtcdEvents
 
 ETCD_HEALTH = "https://127.0.0.1:2379/health"
 EVENTS_HEALTH = "https://127.0.0.1:2382/health"
@@ -21,7 +24,7 @@ WITHOUT_ALARMS = "exclude=NOSPACE&exclude=CORRUPT"
 ETCD_PKI = "/etc/etcd/pki"
 
 
-def observe(directory: str | None, log: str | None, snapshots: str | None = None, *, used: Sequence[str] = ()) -> dict[str, Any] | None:
+def observe(directory: str | None, log: str | None, snapshots: str | None = None, *, used: Sequence[str] = ()) -> Etcd | None:
     """State of the host's etcd member, the IDs in its data, and its newest snapshot."""
     if not directory:
         return None
@@ -41,7 +44,7 @@ def observe(directory: str | None, log: str | None, snapshots: str | None = None
     }
 
 
-def observe_events(directory: str) -> dict[str, Any]:
+def observe_events(directory: str) -> EtcdEvents:
     """State of the host's member of the etcd for Events."""
     log = f"{directory}/member/wal"
     trouble = etcd_trouble(EVENTS_HEALTH)

@@ -8,14 +8,17 @@ from __future__ import annotations
 import os
 import platform
 import sys
-from typing import Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
+
+if TYPE_CHECKING:
+    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Kernel, Platform
 
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64", "armv7l": "arm", "ppc64le": "ppc64le", "s390x": "s390x", "riscv64": "riscv64"}
 
 
-def describe() -> dict[str, str]:
+def describe() -> Platform:
     machine = platform.machine()
     # The 32-bit Raspberry Pi OS boots a 64-bit kernel, but has no libraries for 64-bit programs.
     if machine.endswith("64") and sys.maxsize < 2**32:
@@ -35,7 +38,7 @@ def _distribution() -> str:
     return f"{release.get('ID', 'unknown')} {release.get('VERSION_ID', '')}".strip()
 
 
-def kernel(features: list[str]) -> dict[str, Any]:
+def kernel(features: list[str]) -> Kernel:
     filesystems = (_files.read_file("/proc/filesystems") or b"").decode().split()
     controllers = _files.read_file("/sys/fs/cgroup/cgroup.controllers")  # only with cgroups of version 2
     return {

@@ -13,9 +13,12 @@ import re
 import shutil
 import stat
 from collections.abc import Iterable, Mapping
-from typing import Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _network
+
+if TYPE_CHECKING:
+    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Cni, Folder, Resolver, System
 
 RESOLVER = "/etc/resolv.conf"
 SYSTEMD_RESOLVER = "/run/systemd/resolve/resolv.conf"
@@ -30,7 +33,7 @@ SERVICE_INTERFACE = "kube-ipvs0"
 """kube-proxy puts the address of each Service on it."""
 
 
-def observe(*, modules: Iterable[str], folders: Mapping[str, str], new: bool) -> dict[str, Any]:
+def observe(*, modules: Iterable[str], folders: Mapping[str, str], new: bool) -> System:
     """The section C(system) of an observation.
 
     Args:
@@ -60,7 +63,7 @@ def _text(path: str) -> str:
     return (_files.read_file(path, 1 << 20) or b"").decode("utf-8", "replace")
 
 
-def resolver(candidates: Iterable[str] = (RESOLVER, *UPSTREAM_RESOLVERS), systemd: str = SYSTEMD_RESOLVER) -> dict[str, Any]:
+def resolver(candidates: Iterable[str] = (RESOLVER, *UPSTREAM_RESOLVERS), systemd: str = SYSTEMD_RESOLVER) -> Resolver:
     """The file with the name servers for pods, and its first server on the loopback address, which pods cannot reach."""
     paths = [systemd, *candidates] if os.path.exists(systemd) else [*candidates]
     servers = {path: re.findall(r"(?m)^\s*nameserver\s+(\S+)", _text(path)) for path in paths}
@@ -69,7 +72,7 @@ def resolver(candidates: Iterable[str] = (RESOLVER, *UPSTREAM_RESOLVERS), system
     return {"path": path, "loopback": local[path]}
 
 
-def first_cni_configuration(directory: str = CNI_DIRECTORY) -> dict[str, Any] | None:
+def first_cni_configuration(directory: str = CNI_DIRECTORY) -> Cni | None:
     """The file that container runtimes use for new pods, which is the first by name, and the types of its plugins."""
     names = sorted(os.listdir(directory)) if os.path.isdir(directory) else []
     name = next((name for name in names if name.endswith((".conf", ".conflist", ".json")) and os.path.isfile(f"{directory}/{name}")), None)
@@ -143,7 +146,7 @@ def _glibc() -> str:
     return ""
 
 
-def folder(path: str, *, user: str, fstab: str = FSTAB) -> dict[str, Any]:
+def folder(path: str, *, user: str, fstab: str = FSTAB) -> Folder:
     """What could keep a user from using a folder, which need not exist yet.
 
     Returns:

@@ -7,25 +7,28 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Collection, Mapping
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities, _files, _network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _observe
+
+if TYPE_CHECKING:
+    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Network, VirtualAddress
 
 PROXY_SETTINGS = "/etc/kubernetes/kube-proxy/config.yaml"
 GUARD_SETTINGS = "/etc/kubernetes/virtual-address/guard.json"
 ETHERNET = b"1\n"
 
 
-def observe(asked: Mapping[str, Any], *, components: Collection[str]) -> dict[str, Any]:
+def observe(asked: Mapping[str, Any], *, components: Collection[str]) -> Network:
     """The section C(network) of an observation. It has only the parts that are asked for."""
     # What a host uses already is not checked again, so that no finding can prevent a repair.
     in_use = {
         _abilities.NFTABLES: b"\nmode: nftables\n" in (_files.read_file(PROXY_SETTINGS) or b""),
         _abilities.POLICIES: _component_table.POLICY_ENGINE in components,
     }
-    found: dict[str, Any] = {"abilities": {name: "" if in_use[name] else _abilities.observe(name) for name in asked["abilities"]}}
+    found: Network = {"abilities": {name: "" if in_use[name] else _abilities.observe(name) for name in asked["abilities"]}}
     if asked["ipv6"]:
         found["ipv6"] = {"addresses": _network.ipv6_addresses(), "advertised": _network.advertised_interfaces()}
     if asked["virtual_address"]:
@@ -35,7 +38,7 @@ def observe(asked: Mapping[str, Any], *, components: Collection[str]) -> dict[st
     return found
 
 
-def virtual_address(text: str) -> dict[str, Any]:
+def virtual_address(text: str) -> VirtualAddress:
     """The Ethernet interfaces whose network has the address, whether this host is set up for it, and otherwise who answers for it."""
     address = ipaddress.IPv4Address(text)
     near = {

@@ -7,10 +7,13 @@ from __future__ import annotations
 
 import json
 import os
-from typing import Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _http
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _object_record
+
+if TYPE_CHECKING:
+    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Node
 
 KUBELET_CERTIFICATE = "/etc/kubernetes/kubelet/client.crt"
 KUBELET_KEY = "/etc/kubernetes/kubelet/client.key"
@@ -20,7 +23,7 @@ KUBERNETES_CA = "/etc/kubernetes/pki/ca.crt"
 POLICIES = _client.Resource("/apis/networking.k8s.io/v1", "networkpolicies", namespaced=True)
 
 
-def node(name: str | None = None, server: str | None = None) -> tuple[dict[str, Any] | None, bool]:
+def node(name: str | None = None, server: str | None = None) -> tuple[Node | None, bool]:
     """The host's Node object with the fields that the collection needs, and whether the API says that there is none."""
     if not name or not server:
         return None, False
@@ -29,10 +32,16 @@ def node(name: str | None = None, server: str | None = None) -> tuple[dict[str, 
         # A proxy in front of the API may answer 404 too.
         return None, answer is not None and answer.status == 404 and '"nodes"' in answer.body
     found = json.loads(answer.body)
+    metadata, spec, status = found["metadata"], found.get("spec", {}), found.get("status", {})
     return {
-        "metadata": {key: found["metadata"].get(key) for key in ("name", "labels", "annotations")},
-        "spec": {key: found.get("spec", {}).get(key) for key in ("podCIDR", "providerID", "taints", "unschedulable")},
-        "status": {key: found.get("status", {}).get(key) for key in ("conditions", "nodeInfo")},
+        "metadata": {"name": metadata.get("name"), "labels": metadata.get("labels"), "annotations": metadata.get("annotations")},
+        "spec": {
+            "podCIDR": spec.get("podCIDR"),
+            "providerID": spec.get("providerID"),
+            "taints": spec.get("taints"),
+            "unschedulable": spec.get("unschedulable"),
+        },
+        "status": {"conditions": status.get("conditions"), "nodeInfo": status.get("nodeInfo")},
     }, False
 
 

@@ -12,9 +12,12 @@ import ipaddress
 import os
 import re
 from collections.abc import Collection
-from typing import Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _network, _units
+
+if TYPE_CHECKING:
+    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Node, PodNetwork
 
 SUBNET_FILE = "/run/flannel/subnet.env"
 NODE_SETTINGS = "/etc/kubernetes/flanneld/net-conf.json"
@@ -44,9 +47,7 @@ def subnet(path: str = SUBNET_FILE) -> str:
         return ""
 
 
-def observe(
-    node: dict[str, Any] | None, *, deleted: bool, probe: bool, components: Collection[str] = (COMPONENT,)
-) -> dict[str, Any] | None:
+def observe(node: Node | None, *, deleted: bool, probe: bool, components: Collection[str] = (COMPONENT,)) -> PodNetwork | None:
     """The section C(pod_network) of an observation. None if the host has no subnet.
 
     Args:
@@ -60,7 +61,7 @@ def observe(
     own = subnet()
     if not own:
         return None
-    assigned = (node or {}).get("spec", {}).get("podCIDR") if os.path.exists(NODE_SETTINGS) else None
+    assigned = node.get("spec", {}).get("podCIDR") if node and os.path.exists(NODE_SETTINGS) else None
     bridges = [str(address.network) for name, address in _network.addresses() if name == BRIDGE]
     peers = _next_peers(own) if probe else {}
     silent = _silent(peers)

@@ -6,9 +6,12 @@
 from __future__ import annotations
 
 import dataclasses
-from typing import Any, Optional
+from typing import TYPE_CHECKING, Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
+
+if TYPE_CHECKING:
+    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Certificate, Sections
 
 RECORD = _files.STATE_DIRECTORY + "/certificates.json"
 
@@ -24,9 +27,9 @@ def read_record() -> dict[str, Any]:
     }
 
 
-def observe_certificates(digests: Optional[_files.Digests] = None) -> dict[str, Any]:
+def observe_certificates(digests: Optional[_files.Digests] = None) -> dict[str, Certificate]:
     """The section C(certificates) of an observation. The record has the digest of each key, so openssl is not needed to check the pair."""
-    found = {}
+    found: dict[str, Certificate] = {}
     for path, entry in read_record()["certificates"].items():
         content = _files.read_file(path)
         key = _files.file_state(entry["key"], digests)
@@ -48,6 +51,6 @@ def observe_files(digests: Optional[_files.Digests] = None) -> dict[str, Any]:
     return {path: None if state is None else dataclasses.asdict(state) for path, state in states.items()}
 
 
-def observe(digests: Optional[_files.Digests] = None) -> dict[str, Any]:
+def observe(digests: Optional[_files.Digests] = None) -> Sections:
     """The sections C(certificates) and C(files) of an observation."""
     return {"certificates": observe_certificates(digests), "files": observe_files(digests)}

@@ -6,20 +6,20 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Certificate
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
 
 
-def refuse(store: _authority.AuthorityStore, hosts: Mapping[str, Mapping[str, Mapping[str, Any]]]) -> None:
+def refuse(store: _authority.AuthorityStore, hosts: Mapping[str, Mapping[str, Certificate]]) -> None:
     """Fail if hosts have certificates of an authority that is missing in the directory, or that differs from the one there."""
     found: dict[tuple[str, str], set[str]] = {}
     for host, certificates in hosts.items():
         for authority, paths in _paths(store, certificates).items():
             for path in paths:
-                issuer = _x509.issuer_name(_x509.read_bundle(certificates[path]["pem"])[0])
+                issuer = _x509.issuer_name(_x509.read_bundle(certificates[path]["pem"] or "")[0])
                 found.setdefault((authority, issuer), set()).add(host)
     lines = []
     for (authority, issuer), names in sorted(found.items()):
@@ -38,14 +38,14 @@ def refuse(store: _authority.AuthorityStore, hosts: Mapping[str, Mapping[str, Ma
         )
 
 
-def _paths(store: _authority.AuthorityStore, certificates: Mapping[str, Mapping[str, Any]]) -> dict[str, list[str]]:
+def _paths(store: _authority.AuthorityStore, certificates: Mapping[str, Certificate]) -> dict[str, list[str]]:
     """Certificates on a host that no known authority signed, as paths by name of the authority."""
     found: dict[str, list[str]] = {}
     for path, entry in sorted(certificates.items()):
         authority = entry.get("authority")
-        if authority not in _model.AUTHORITIES or not entry.get("pem"):
+        if authority not in _model.AUTHORITIES or not (pem := entry.get("pem")):
             continue
-        content = _x509.read_content(entry["pem"], store.known(authority))
+        content = _x509.read_content(pem, store.known(authority))
         if content is not None and not content.issuer:
             found.setdefault(authority, []).append(path)
     return found
