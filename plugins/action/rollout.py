@@ -13,9 +13,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _host_plans
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _host_plans, _steps
 
-RESULTS = (_host_plans.ETCD, _host_plans.CONTROL_PLANE, _host_plans.NODE, _host_plans.REBOOT)
+RESULTS = (*(step.registers for step in _steps.comparisons()), _host_plans.REBOOT)
 
 RETURNING = "etcd_returning"
 """Group of the etcd hosts that have data of this cluster but are down."""
