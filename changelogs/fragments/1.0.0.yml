@@ -13,6 +13,7 @@ release_summary: |
   The cluster keeps its own records. A bucket or a folder can keep the keys and the backups, and new clusters save daily snapshots.
   A run refuses an inventory or keys that are older than the cluster. ``restore`` finds the keys of a snapshot, and ``drill`` proves that a backup restores.
   For pipelines, a check writes its plan as JSON and Markdown and can fail on drift, and a run can be held to an approved plan.
+  A playbook ends with a summary of what it has changed or would change, also without a callback.
 
   It works with ansible-core 2.18 to 2.22, and needs no ``ansible.cfg``.
 
@@ -43,10 +44,16 @@ breaking_changes:
     timer again: the former one may save no keys.
   - rotate_ca, rotate_keys - they end with a backup if the archive has a passphrase, and fail if that backup fails.
   - pools - a pool that was deleted needs a higher ``token_version`` to come back. The next ``site`` restarts the approver and updates the nodes of pools.
+  - >-
+    pools - a variable or template of a pool that reads a part of ``host_observation`` that no machine has yet fails, also with ``default``. Give it a fixed
+    value in the ``settings`` of the pool.
+  - site, upgrade - a check writes no plan if a run would change more than its preview shows. A run that goes beyond ``cluster_plan_approved`` fails at its end.
+  - all playbooks - ``--diff`` prints each difference once, and the files of new hosts only with ``-v``.
   - roles - only ``cluster`` runs alone. The others fail and name the playbook to run.
   - all playbooks - a file or directory that is renamed as a backup is called ``PATH.backup-TIME`` instead of ``PATH.aside-TIME``.
 deprecated_features:
   - light_forks, light_start - the callback, its option ``send_bytecode`` and the vars plugin do nothing. Remove them from ``ansible.cfg``.
+  - rollout, group_host - these modules will be removed in version 2.0.0. Run ``site``, ``upgrade`` or ``reboot``, and use ``ansible.builtin.add_host``.
   - variables, modules, options and filters that were renamed work under their old names until version 2.0.0. ``docs/reference/deprecated.md`` lists them.
 security_fixes:
   - >-

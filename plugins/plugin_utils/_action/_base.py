@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import gc
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
@@ -40,6 +41,8 @@ class Action(ActionBase):
         raise NotImplementedError
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        # The process of a task is a fork. A full collection of garbage would copy the memory that it shares with Ansible.
+        gc.freeze()
         task_vars = task_vars or {}
         if (phase := _journal.phase_of(task_vars)) != _journal.APPLY:
             # These phases hide changes from the output, so they must not be able to make one.
