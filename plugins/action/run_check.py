@@ -102,4 +102,4 @@ class ActionModule(_base.LocalAction):
         if again := [change for change in _journal.changes(phase=_journal.VERIFY) if change.task.step not in planned]:
             lines = _plan_file.by_hosts((change.host, _plan_file.words(vars(change))) for change in again)
             self._display.warning(f"{DIFFERS_AGAIN} {'; '.join(lines)}")
-        return {"verified": list(plan.changes.verify)}
+        return {"verified": list(plan.changes.verify), "left_out": sorted(set(run["absent"]))}

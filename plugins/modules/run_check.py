@@ -48,6 +48,12 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+left_out:
+  description: The hosts that were unreachable, and the workers that the run went on without.
+  returned: with O(state=done)
+  type: list
+  elements: str
+  sample: [w7]
 verified:
   description: The hosts that the run has changed.
   returned: success

@@ -503,7 +503,7 @@ def test_build_excludes_secrets(name: str) -> None:
 
 @pytest.mark.parametrize("name", _revision.SUBJECTS)
 def test_record_is_not_built_and_is_renamed_by_reset(name: str) -> None:
-    assert name.endswith(".txt"), ".gitignore and lab/clean.sh know records by this suffix"
+    assert name.endswith(".txt"), ".gitignore knows records by this suffix"
     assert not is_built(Path("inventories/stacked") / name)
     assert any(f"/{name}" in path for path in load(ROOT / "roles/reset/defaults/main.yml")["reset_control_node_paths"])
 

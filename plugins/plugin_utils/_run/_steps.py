@@ -158,7 +158,7 @@ def _verifying(plan: Plan, changed: Collection[tuple[str, str]]) -> Iterator[Tur
 def play_hosts(stages: Collection[str], plan: Plan, found: Sequence[Turn]) -> list[str]:
     """The hosts of the play of some stages."""
     hosts = list(dict.fromkeys(name for turn in found for name in turn.hosts))
-    # Its last task has to report a run without a plan, and absent hosts.
-    if VERIFY in stages and not hosts and (plan["run"]["absent"] or not plan["run"]["has_planned"]):
+    # Its last task has to report a run without a plan.
+    if VERIFY in stages and not hosts and not plan["run"]["has_planned"]:
         return [name for name in plan["survey"]["hosts"] if name not in plan["run"]["failed"]][:1]
     return hosts

@@ -31,3 +31,9 @@
     details: "{{ __node_lacks.plan }}"
   # A real run does it instead.
   when: __node_lacks.plan | length > 0 and __node_only_compares
+
+- name: List what would be prepared
+  ansible.builtin.debug:
+    msg: "{{ __node_lacks.plan }}"
+  # A real run does it instead, and a preview has it in its plan.
+  when: __node_lacks.plan | length > 0 and ansible_check_mode and __cluster_phase is not defined

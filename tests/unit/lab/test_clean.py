@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.kubernetes.lab import paths
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files
 
 LAB = Path(paths.__file__).resolve().parent
 WRITTEN = [
@@ -21,8 +22,7 @@ WRITTEN = [
     "status",
     "anna.kubeconfig",
     "admin.kubeconfig",
-    "artifacts.lock.txt",
-    "etcd_replaced.txt",
+    *_files.PARSERS,
     ".quorate-run",
 ]
 KEPT = ["group_vars", "hosts.yml", "notes.txt"]

@@ -32,7 +32,8 @@ EMPTY_HOST: dict[str, Any] = {
 RECORDING_ACTION = """
 import dataclasses, json, os
 from ansible.plugins.action import ActionBase
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _component_definitions, _templates
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 
 

@@ -19,6 +19,19 @@ MASTERS = ["m1", "m2", "m3"]
 LINE = "w9 expelled at 2026-11-21T12:00:00Z, its certificates end by 2999-11-21T12:00:00Z"
 UNREACHABLE = "/etc/kubernetes/kube-apiserver/unreachable.kubeconfig"
 
+CHANGE_PLAN = """
+from ansible.plugins.action import ActionBase
+from ansible.utils.vars import merge_hash
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
+
+
+class ActionModule(ActionBase):
+    def run(self, tmp=None, task_vars=None):
+        _run_plan.keep(_model.parse(merge_hash(_run_plan.data(), plain(self._task.args))))
+        return {}
+"""
+
 
 def values(
     folder: Path, expressions: dict[str, str], *options: str, plan: dict[str, Any] | None = None, **variables: Any
@@ -30,7 +43,8 @@ def values(
     def role(name: str, tasks: str) -> dict[str, Any]:
         return {"import_role": {"name": f"quorate.kubernetes.{name}", "tasks_from": tasks, "public": True}}
 
-    change = {"set_fact": {"__cluster_plan": "{{ hostvars.localhost.__cluster_plan | combine(changed, recursive=true) }}"}}
+    (folder / "action_plugins").mkdir()
+    (folder / "action_plugins/change_plan.py").write_text(CHANGE_PLAN, encoding="utf-8")
     write = {"copy": {"content": "{{ wanted | to_json }}", "dest": f"{folder}/{{{{ inventory_hostname }}}}.json"}, "check_mode": False}
     local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
     plays = [
@@ -38,7 +52,7 @@ def values(
             "hosts": "localhost:all",
             "tasks": [
                 role("cluster", "check"),
-                {**change, "vars": {"changed": plan or {}}, "delegate_to": "localhost", "delegate_facts": True, "run_once": True},
+                {"change_plan": dict(plan or {}), "run_once": True},
             ],
         },
         {

@@ -90,5 +90,5 @@ def test_no_directory_counts_as_data() -> None:
 def test_etcd_serves_metrics_without_tls_only_to_the_proxy(kinds: list[str], scheme: str) -> None:
     flags = DataLoader().load_from_file(str(ROLE.parent / "etcd/vars/main/flags.yml"), trusted_as_template=True)["__etcd_flags"]
     instances = DataLoader().load_from_file(str(ROLE.parent / "etcd/vars/main/instances.yml"), trusted_as_template=True)
-    templar = Templar(loader=DataLoader(), variables={**instances, "__etcd_self": {"kinds": kinds}})
+    templar = Templar(loader=DataLoader(), variables={**instances, "__etcd_instance": "objects", "__etcd_self": {"kinds": kinds}})
     assert templar.template(flags["listen-metrics-urls"]) == f"{scheme}://127.0.0.1:2381"

@@ -71,12 +71,10 @@ def test_last_check_repeats_the_steps_that_have_found_a_change():
     assert taken(_steps.VERIFY_STEPS, plan, changed={("Label the nodes", "m3")}) == [("pki/certificates", "m2"), ("addons/nodes", "m3")]
 
 
-@pytest.mark.parametrize(
-    ("run", "hosts"), [({"has_planned": True}, []), ({"has_planned": False}, ["m2"]), ({"has_planned": True, "absent": ["m1"]}, ["m2"])]
-)
-def test_last_check_has_a_host_whenever_it_has_something_to_report(run, hosts):
+@pytest.mark.parametrize(("has_planned", "hosts"), [(True, []), (False, ["m2"])])
+def test_last_check_has_a_host_to_report_a_run_without_a_plan(has_planned, hosts):
     plan = view()
-    assert _steps.play_hosts([_steps.VERIFY], {**plan, "run": {**plan["run"], **run}}, []) == hosts
+    assert _steps.play_hosts([_steps.VERIFY], {**plan, "run": {**plan["run"], "has_planned": has_planned}}, []) == hosts
 
 
 def test_wrong_names_are_errors():
