@@ -223,8 +223,9 @@ def _with_unobserved_hosts(one: Observation, unobserved: list[str]) -> Decision:
         return Decision(KEEP, "This host has data, and it is always safe to start with it.")
     return Decision(
         REFUSE,
-        f"No host that was reached belongs to an existing cluster, but {', '.join(unobserved)} could not be observed. A new cluster needs all hosts "
-        "to be without data: make them reachable, run without --limit, or remove them from the inventory.",
+        f"No host that was reached belongs to an existing cluster, but {', '.join(unobserved)} could not be observed. Make them reachable, "
+        "and run without --limit: an empty host joins only in a run that observes a member, and a new cluster needs all its hosts. Take them out of "
+        "the inventory only if the cluster has never run.",
     )
 
 
