@@ -1,5 +1,5 @@
 ---
-# Takes the steps that ../vars/steps.yml lists for __cluster_stages. The lookup steps describes the values of __cluster_mode.
+# Takes the steps that ../files/steps.yml lists for __cluster_stages. The lookup steps describes the values of __cluster_mode.
 - name: Take the steps of the plan
   ansible.builtin.include_role:
     name: "{{ __cluster_step.includes.role }}"

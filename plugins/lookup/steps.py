@@ -10,7 +10,7 @@ short_description: List the steps of a stage that the plan of the run has hosts 
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - C(playbooks/vars/steps.yml) has the stages and their steps. C(playbooks/tasks/steps.yml) includes those that this lookup returns.
+  - C(playbooks/files/steps.yml) has the stages and their steps. C(playbooks/tasks/steps.yml) includes those that this lookup returns.
   - An unknown stage or field of the plan is an error, also in a syntax check.
 extends_documentation_fragment:
   - quorate.kubernetes._internal.lookup

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the table of steps in playbooks/vars/steps.yml, and which hosts take them.
+"""Private to quorate.kubernetes: the table of steps in playbooks/files/steps.yml, and which hosts take them.
 
 A plan is the data of L(_run_plan.view). The preview, the last check and the comparisons have no list of their own: they are chosen from this table.
 """
@@ -18,7 +18,7 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
 
-TABLE = Path(__file__).parents[3] / "playbooks/vars/steps.yml"
+TABLE = Path(__file__).parents[3] / "playbooks/files/steps.yml"
 
 PREVIEW_HOSTS, PREVIEW_CLUSTER, VERIFY, VERIFY_STEPS = "preview_hosts", "preview_cluster", "verify", "verify_steps"
 """The stages that follow from the others."""
