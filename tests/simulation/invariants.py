@@ -227,7 +227,9 @@ class Oracle:
             down, taken = sorted(outage.down & staying), sorted(outage.taken & staying)
             if taken and len(down) > 1:
                 yield f"the run took the {outage.kind} of {', '.join(taken)} down, so those of {', '.join(down)} were down together"
-        for name in run.after.up.keys() & run.before.up.keys() - run.leaving:
+        # A host that was reset is no node any more.
+        reset = run.step.names("--limit") if run.step.verb == "reset" else set()
+        for name in run.after.up.keys() & run.before.up.keys() - run.leaving - reset:
             # For this node they stay down after the run, so the next restart takes one more.
             if lost := sorted((_balanced(run.before.up[name]) - _balanced(run.after.up[name])) & staying & run.after.ready):
                 yield f"the load balancer of {name} has lost the ready API servers {', '.join(lost)}"
