@@ -39,6 +39,9 @@ CASES = {
         long=True,
     ),
     "remove_from_a_cluster_with_a_pool": Case("masters=1 pool; anna: add m2; anna: remove remove_hosts=m2", 0, long=True),
+    "remove_a_master_that_a_spare_has_replaced": Case(
+        "masters=3; anna: backup; anna: add s1; m3: stop; anna: heal; anna: remove remove_hosts=m3 remove_force=true", 0, long=True
+    ),
     "disaster_after_a_rotation": Case(f"{ROTATED}; m1: empty; carl: clone anna; carl: restore restore_snapshot=latest", 0),
     "killed_restore_of_a_snapshot_from_before_a_rotation": Case(
         f"{ROTATED}; anna: restore restore_snapshot=first killed=m1:4; carl: copy anna; carl: restore restore_snapshot=first", 0, long=True

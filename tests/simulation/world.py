@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import abc
 import json
+import re
 import shutil
 from collections.abc import Callable
 from pathlib import Path
@@ -92,6 +93,7 @@ class World(abc.ABC):
             outcome = self._run(step, self._arguments(step))
             if outcome.code == 0 and step.value("remove_hosts") and "--check" not in step.words:
                 # As the run tells its user.
+                self._settle_spares(step.subject, outcome.output)
                 self._edit(Step(step.subject, "drop", (step.value("remove_hosts"),)))
         return outcome, self.view()
 
@@ -124,6 +126,15 @@ class World(abc.ABC):
                 inventory[group]["hosts"] = {
                     name: one for name, one in inventory[group]["hosts"].items() if name not in argument.split(",")
                 }
+        path.write_text(json.dumps(inventory))
+
+    def _settle_spares(self, checkout: str, output: str) -> None:
+        if not (told := re.search(r"exactly the hosts (.+?), and take (.+?) out of the group etcd_spares", " ".join(output.split()))):
+            return
+        path = self.checkout(checkout) / view.INVENTORY
+        inventory = json.loads(path.read_text())
+        spares = {name: inventory["etcd_spares"]["hosts"].pop(name) for name in told[2].split(", ")}
+        inventory["etcd"]["hosts"] = {name: {**inventory["etcd"]["hosts"], **spares}[name] for name in told[1].split(", ")}
         path.write_text(json.dumps(inventory))
 
     def _arguments(self, step: Step) -> list[str]:

@@ -20,4 +20,5 @@
         {{ __remove_when }}, or the next run of site {{ __remove_otherwise }}:
         {{ 'take ' ~ __remove_hosts | join(', ') ~ ' out of it. ' if __remove_hosts else '' }}
         {{ __remove_regroup if __remove_members else '' }}
+        {{ __remove_settle if cluster_topology.etcd_replaced else '' }}
     state: noted

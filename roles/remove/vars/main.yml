@@ -17,3 +17,8 @@ __remove_own_group: "{{ (groups.get('etcd') or []) | length > 0 }}" # only for t
 __remove_regroup: "{{ __remove_take_out if __remove_own_group else __remove_create_group }}"
 __remove_take_out: Take {{ __remove_members | join(', ') }} out of the group etcd.
 __remove_create_group: Create the group etcd with the hosts {{ cluster_topology.etcd | reject('in', __remove_members + __remove_hosts) | join(', ') }}.
+
+# Playbooks refuse an inventory that has only a part of a replacement, such as the spare without the member that it has replaced.
+__remove_settle: >-
+  Spares have replaced members, so give the group etcd exactly the hosts {{ cluster_topology.etcd | join(', ') }},
+  and take {{ cluster_topology.etcd_replaced.values() | join(', ') }} out of the group etcd_spares.
