@@ -5,7 +5,9 @@
 # If etcd still has its quorum, repair the cluster with remove and site instead. That loses nothing.
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
-  vars: {__cluster_restores: true}
+  vars:
+    __cluster_restores: true
+    __cluster_playbook: {replaces_etcd: true}
 
 - name: Query the status of etcd
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.etcd') }}"

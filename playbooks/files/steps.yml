@@ -22,6 +22,8 @@ before_changes:
   - {name: Run the hooks, run: cluster/hooks, hosts: cluster.hosts, needs: run.has_hooks}
 
 fetch:
+  # The stage plan would refuse the same, but only after hosts have got programs and certificates.
+  - {name: Check the data of etcd, run: etcd/check_data, hosts: survey.members_to_check}
   - {name: Send new CAs and keys to the remote before a host uses them, run: pki/send_keys, once: cluster.with_remote}
   # Before anything is installed, so that a missing or wrong file for one host stops the run for all.
   - name: Fetch and verify the programs

@@ -52,7 +52,8 @@ class Run:
         changes = bool(found_addresses or survey.abilities)
         absent = sorted(_run_plan.lost(self._task_vars).intersection(plan.cluster.hosts))
         survey = dataclasses.replace(survey, found_addresses=found_addresses, changes_topology=changes, absent=absent)
-        survey = dataclasses.replace(survey, number=plan.survey.number + 1)
+        checked = [] if plan.cluster.playbook.keeps_etcd or plan.cluster.playbook.replaces_etcd else survey.members_to_compare
+        survey = dataclasses.replace(survey, number=plan.survey.number + 1, members_to_check=checked)
         # What has followed from earlier observations does not count any more.
         decided = [part for part in plan.decided if part not in AFTER_SURVEY]
         return dataclasses.replace(

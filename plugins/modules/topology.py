@@ -79,6 +79,10 @@ options:
         description: Whether it leaves the members of etcd as they are.
         type: bool
         default: false
+      replaces_etcd:
+        description: Whether it replaces the data of etcd, so that it does not matter which data the members have.
+        type: bool
+        default: false
   provisional:
     description:
       - Whether the run reads the records of the cluster next. It then computes the topology again if O(needs_addresses) is not met.

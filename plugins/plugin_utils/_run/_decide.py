@@ -145,7 +145,7 @@ def survey(topology: Topology, observations: Mapping[str, Observation], *, conne
 
 def without_unchanged(found: _model.Survey, unchanged: Collection[str]) -> _model.Survey:
     """The survey in which no comparison has these hosts."""
-    names = {"maybe_unchanged", *(step.field.removeprefix("survey.") for step in _steps.comparisons())}
+    names = {"maybe_unchanged", "members_to_check", *(step.field.removeprefix("survey.") for step in _steps.comparisons())}
     fields: dict[str, Any] = {name: [host for host in getattr(found, name) if host not in unchanged] for name in names}
     return dataclasses.replace(found, **fields)
 

@@ -26,6 +26,7 @@ class Playbook:
     drains: bool = False  # whether upgrade_drain decides about drains, and not workers_drain
     leaves_out: bool = False  # whether it goes on without a few workers that fail
     keeps_etcd: bool = False  # whether the members of etcd stay as they are
+    replaces_etcd: bool = False  # whether it replaces their data
 
 
 @dataclasses.dataclass(frozen=True)
@@ -63,6 +64,7 @@ class Survey:
     nodes: Hosts = ()  # observed, masters first
     to_compare: Hosts = ()  # the observed ones, but for those that are known to have no changes
     members_to_compare: Hosts = ()
+    members_to_check: Hosts = ()  # the same, unless the playbook keeps or replaces their data
     masters_to_compare: Hosts = ()
     nodes_to_compare: Hosts = ()
     maybe_unchanged: Hosts = ()  # those to compare whose observation alone shows no change

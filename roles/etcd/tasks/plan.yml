@@ -1,12 +1,6 @@
 ---
-- name: Decide which members bootstrap a cluster, keep their data, or join
-  quorate.kubernetes.etcd_bootstrap:
-    data: "{{ __etcd_log }}"
-    cluster: "{{ cluster_topology.etcd_initial_cluster }}"
-    token: "{{ __etcd_token }}"
-  # One decision for all members.
-  run_once: true
-  register: etcd_bootstrap_plan
+- name: Check the data of the members
+  ansible.builtin.import_tasks: check_data.yml
 
 - name: Compare the member with its definition
   quorate.kubernetes.component_plan:

@@ -11,6 +11,7 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
 from tests.bench.played.cluster import ROOT, Cluster
+from tests.bench.played.host import Host
 
 # These only start other playbooks, or install a timer that does. An outdated checkout has to be able to remove its timers.
 STARTERS = {"heal_by_event", "watch_etcd", *(path.stem for path in ROOT.glob("playbooks/schedule_*.yml"))}
@@ -130,3 +131,13 @@ def test_slice_of_awx_builds_no_cluster(tmp_path):
     cluster = Cluster(tmp_path, masters=1)
     cluster.add_workers(1)
     assert "looks like a slice" in refusal(cluster, "site", f"--extra-vars={json.dumps(job)}")
+
+
+@pytest.mark.long
+def test_empty_member_that_cannot_join_under_a_limit_gets_nothing(tmp_path):
+    cluster = Cluster(tmp_path)
+    cluster.groups["workers"]["m1"] = {}
+    cluster.playbook("site").ok()
+    Host.create(tmp_path / "hosts", "m3", cluster.groups["masters"]["m3"]["node_address"])
+    run = cluster.playbook("site", "--limit=m3")
+    assert (run.code, run.changed) == (2, []), run.output[-4000:]
