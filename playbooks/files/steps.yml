@@ -143,7 +143,7 @@ finish:
   - {name: Wait for the CNI of the inventory, run: addons/await_network, once: survey.nodes, needs: cluster.own_network_nodes}
   # After the nodes, because pods need a node that is ready.
   - {name: Apply the objects of the inventory, run: addons/objects, once: cluster.masters, settings: [addons_objects, addons_text], compares: true}
-  - {name: Apply the add-ons, run: addons/apply, once: cluster.masters, compares: true}
+  - {name: Apply the add-ons, run: addons/install, once: cluster.masters, compares: true}
 
 after_changes:
   - {name: Run the hooks, run: cluster/hooks, hosts: cluster.hosts, needs: run.has_hooks}
