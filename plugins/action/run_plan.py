@@ -50,10 +50,15 @@ class Run:
         survey = _decide.survey(self._topology, observations, connected=[*self._arguments["connected"], *witnesses])
         found_addresses = self._identify(observations) if self._arguments["identify"] else {}
         changes = bool(found_addresses or survey.abilities)
-        absent = sorted(_run_plan.lost(self._task_vars).intersection(plan.cluster.hosts))
-        survey = dataclasses.replace(survey, found_addresses=found_addresses, changes_topology=changes, absent=absent)
-        checked = [] if plan.cluster.playbook.keeps_etcd or plan.cluster.playbook.replaces_etcd else survey.members_to_compare
-        survey = dataclasses.replace(survey, number=plan.survey.number + 1, members_to_check=checked)
+        playbook = plan.cluster.playbook
+        survey = dataclasses.replace(
+            survey,
+            number=plan.survey.number + 1,
+            absent=sorted(_run_plan.lost(self._task_vars).intersection(plan.cluster.hosts)),
+            members_to_check=[] if playbook.keeps_etcd or playbook.replaces_etcd else survey.members_to_compare,
+            found_addresses=found_addresses,
+            changes_topology=changes,
+        )
         # What has followed from earlier observations does not count any more.
         decided = [part for part in plan.decided if part not in AFTER_SURVEY]
         return dataclasses.replace(

@@ -63,8 +63,7 @@ FOR_SOME = {"role": "quorate.kubernetes.cluster", "tasks": "step"}
 
 def _item(turn: _steps.Turn, *, is_for_all: bool) -> dict[str, Any]:
     """It is the same for all hosts, or Ansible would include the tasks for each. A long list of hosts would cost memory for each."""
-    role, _slash, tasks = turn.step.run.partition("/")
-    own = {"role": f"quorate.kubernetes.{role}", "tasks": tasks}
+    own = {"role": f"quorate.kubernetes.{turn.step.role}", "tasks": turn.step.tasks}
     return {
         **own,
         "name": turn.step.name,

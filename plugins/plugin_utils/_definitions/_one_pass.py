@@ -67,12 +67,11 @@ def first_difference(action: _base.Action, task_vars: Mapping[str, Any]) -> str:
 
 
 def _differs(action: _base.Action, step: _steps.Step, given: Mapping[str, Any]) -> bool:
-    role, _slash, name = step.run.partition("/")
-    folder = str(_templates.ROLES / role)
+    folder = str(_templates.ROLES / step.role)
     own = {"role_path": folder, "ansible_search_path": [folder, *given["ansible_search_path"]], "__etcd_instance": step.instance}
-    roles = [role]
+    roles = [step.role]
     results: dict[str, Mapping[str, Any]] = {}
-    for call in _calls(role, _expressions.tasks(f"{role}/tasks/{name}.yml"), {}, roles=roles):
+    for call in _calls(step.role, _expressions.tasks(f"{step.role}/tasks/{step.tasks}.yml"), {}, roles=roles):
         of_roles = {key: value for one in roles for key, value in _expressions.of_role(one).items()}
         evaluator = _expressions.Evaluator(action._templar, {**of_roles, **given, **own, **results, **call.variables})
         if call.condition is None or evaluator.evaluate(_ansible.trusted(f"{{{{ 'x' if {call.condition} else '' }}}}")).value:

@@ -54,6 +54,14 @@ class Step:
     def field(self) -> str:
         return self.hosts or self.each or self.once
 
+    @property
+    def role(self) -> str:
+        return self.run.partition("/")[0]
+
+    @property
+    def tasks(self) -> str:
+        return self.run.partition("/")[2]
+
     def comparing(self) -> Step:
         return dataclasses.replace(self, run=self.compares) if isinstance(self.compares, str) else self
 
@@ -133,7 +141,10 @@ def turns(stage: str, plan: Plan, *, changed: Collection[tuple[str, str]] = ()) 
     found: list[Turn] = []
     for step in table()[stage]:
         hosts = hosts_of(step, plan)
-        found += [Turn(step, [name], hosts) for name in hosts] if step.each else [Turn(step, hosts)] * bool(hosts)
+        if step.each:
+            found += [Turn(step, [name], hosts) for name in hosts]
+        elif hosts:
+            found.append(Turn(step, hosts))
     return found
 
 
