@@ -53,10 +53,13 @@ def first_difference(action: _base.Action, task_vars: Mapping[str, Any]) -> str:
     host, plan = task_vars["inventory_hostname"], _run_plan.view(task_vars)
     if host not in plan["survey"]["to_compare"]:
         return "the plan does not say what to compare"
-    # Only Ansible knows which of two definitions wins.
-    if shadowed := _expressions.internal_names().intersection(task_vars):
+    # Only Ansible knows which of two definitions wins. The last check of a run calls this from the role cluster, which brings its own.
+    own = _expressions.of_role("cluster")
+    if shadowed := [name for name in _expressions.internal_names().intersection(task_vars) if own.get(name) != task_vars[name]]:
         return f"the variable {min(shadowed)}"
-    variables = _expressions.Evaluator(action._templar, task_vars).given()
+    # The expressions of the roles read it in place of the topology. Without it, each that needs the folder would be evaluated twice.
+    folder = {"cluster_state_directory": _cluster_topology.of(task_vars)["directory"]}
+    variables = {**_expressions.Evaluator(action._templar, task_vars).given(), **folder}
     for step in _steps.comparisons():
         try:
             if host in _steps.hosts_of(step, plan) and _differs(action, step, variables):

@@ -38,6 +38,13 @@ def test_hosts_are_left_alone_only_if_the_preview_has_nothing_for_them(built, tm
     assert previewed == {"m1", "w0001", "w0002"}
 
 
+def test_last_check_needs_one_pass_for_a_host_that_took_its_change(built, tmp_path):
+    cluster = built.copy(tmp_path / "cluster")
+    cluster.groups["workers"]["w0001"]["workers_kubelet_flags"] = {"v": 3}
+    run = cluster.playbook("site", "-v", "--limit=w0001").ok()
+    assert re.findall(r"^ +differs: '?([^'\n]*)", run.output, re.MULTILINE) == ["Compare the node", ""]
+
+
 @pytest.mark.long
 @pytest.mark.parametrize(
     ("variables", "differs"),
