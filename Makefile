@@ -52,7 +52,7 @@ UPGRADE_FROM := 1.36.4
 ARM64_PACKAGES := agnhost cni_plugins containerd coredns flannel flannel_cni kubernetes pause runc
 
 # The scenarios in LONG run only with test-all and test-next.
-LONG := arm64 cloud default distributions dual_stack events external heal journey large members members_moved official one_master ordinary own_network policies pools reboot restore rotate runtimes server takeover team upgrade_failure virtual_address
+LONG := arm64 cloud default distributions dual_stack events external heal journey large members members_moved official one_master ordinary own_network policies pools reboot restore rotate runtimes server takeover team troubles upgrade_failure virtual_address
 SCENARIOS := $(patsubst molecule/%/molecule.yml,%,$(wildcard molecule/*/molecule.yml))
 CORE := $(filter-out $(LONG),$(SCENARIOS))
 # Of the programs that only tests need, `make test` builds these.
