@@ -245,6 +245,7 @@ class Facts:
         drill: the drills of the latest backup.
         outdated: what masters have said against the inventory and pki of this control node.
         settings: settings of the inventory.
+        broken: the categories that earlier checks of the table have found broken, each with the affected hosts.
     """
 
     now: float
@@ -261,6 +262,11 @@ class Facts:
     drill: Drill = Drill()
     outdated: tuple[_finding.Finding, ...] = ()
     settings: Settings = dataclasses.field(default_factory=Settings)
+    broken: Mapping[str, Collection[str]] = dataclasses.field(default_factory=dict)
+
+    def reported(self, *categories: str) -> set[str]:
+        """The hosts that earlier checks have found broken in these categories. A problem is reported once, with its cause."""
+        return {name for category in categories for name in self.broken.get(category, ())}
 
     def is_outdated(self, kinds: Collection[_finding.Kind]) -> bool:
         return any(one.kind in kinds for one in self.outdated)

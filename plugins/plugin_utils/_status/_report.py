@@ -62,6 +62,7 @@ def _time(seconds: float) -> str | None:
 
 def _finding(one: Finding) -> dict[str, Any]:
     return {
+        "check": one.check,
         "state": one.state,
         "category": one.category,
         "also": list(one.also),

@@ -36,6 +36,7 @@ class Finding:
         hosts: the affected hosts.
         since: when it began, in seconds since the epoch; 0 if unknown.
         also: further categories with the same cause.
+        check: name of the check that has found it. Checks leave it empty.
     """
 
     state: str
@@ -45,6 +46,7 @@ class Finding:
     hosts: tuple[str, ...] = ()
     since: float = 0.0
     also: tuple[str, ...] = ()
+    check: str = ""
 
 
 def count(number: int, word: str) -> str:

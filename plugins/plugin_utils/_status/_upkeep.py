@@ -40,16 +40,10 @@ NEARLY_ALL = 0.8
 HOST_KINDS = (Kind.RUNNING_HOST, Kind.DEAD_HOST, Kind.OTHER_KIND)
 
 
-def findings(facts: Facts) -> Iterator[Finding]:
-    """All findings of these categories. None of them has its cause in another one."""
-    for check in (_certificates_of_hosts, _authorities, _keys, _backups, _drill, _versions, _hosts, _room, _checkout, _inventory):
-        yield from check(facts)
-
-
 # --- certificates, keys, backups ---------------------------------------------------------------------------------------
 
 
-def _certificates_of_hosts(facts: Facts) -> Iterator[Finding]:
+def certificates_of_hosts(facts: Facts) -> Iterator[Finding]:
     """Certificates that have expired, and those that should have been renewed. Each of the two is one finding."""
     known = sorted((one.not_after, name, one.component) for name, host in facts.hosts.items() for one in host.certificates)
     expired = [one for one in known if one[0] <= facts.now]
@@ -72,7 +66,7 @@ def _ends(not_after: float, now: float) -> str:
     return f"expired {days} ago" if not_after <= now else f"expires in {days}"
 
 
-def _authorities(facts: Facts) -> Iterator[Finding]:
+def authorities(facts: Facts) -> Iterator[Finding]:
     # The dates and rotations in an outdated pki are not those of the cluster.
     if facts.is_outdated(KEY_KINDS):
         return
@@ -90,7 +84,7 @@ def _rotation(facts: Facts, category: str, name: str, names: Sequence[str]) -> I
         yield Finding(WARNING, category, what, playbook(facts, name, f"-e rotate_only={','.join(names)}"))
 
 
-def _keys(facts: Facts) -> Iterator[Finding]:
+def keys(facts: Facts) -> Iterator[Finding]:
     yield from _rotation(facts, KEYS, "rotate_keys", [name for name in facts.rotations if name not in _pki_model.ALL_AUTHORITIES])
     for key, words in (("encryption", "encrypt Secrets"), ("service_account", "sign tokens")):
         digests = {name: host.keys[key] for name, host in facts.hosts.items() if key in host.keys}
@@ -99,7 +93,7 @@ def _keys(facts: Facts) -> Iterator[Finding]:
             yield Finding(BROKEN, KEYS, what, playbook(facts, "site"), tuple(digests))
 
 
-def _backups(facts: Facts) -> Iterator[Finding]:
+def backups(facts: Facts) -> Iterator[Finding]:
     newest = newest_snapshot(facts)
     if what := _remote_trouble(facts):
         yield Finding(WARNING, BACKUPS, what, playbook(facts, "backup"))
@@ -116,12 +110,12 @@ def _backups(facts: Facts) -> Iterator[Finding]:
         yield Finding(WARNING, BACKUPS, what, f"With pki_archive_passphrase set: {playbook(facts, 'backup')}")
 
 
-def _drill(facts: Facts) -> Iterator[Finding]:
+def drill(facts: Facts) -> Iterator[Finding]:
     """A cluster without any drill has no finding. The report says that none is known."""
-    drill, age = facts.drill, facts.now - facts.drill.time
-    if drill.begun > drill.time:
-        yield Finding(WARNING, BACKUPS, "the last drill has failed, or has not ended", playbook(facts, "drill"), since=drill.begun)
-    elif drill.time and 0 < facts.settings.drill_days * DAY < age:
+    last, age = facts.drill, facts.now - facts.drill.time
+    if last.begun > last.time:
+        yield Finding(WARNING, BACKUPS, "the last drill has failed, or has not ended", playbook(facts, "drill"), since=last.begun)
+    elif last.time and 0 < facts.settings.drill_days * DAY < age:
         yield Finding(WARNING, BACKUPS, f"no drill has passed for {count(int(age // DAY), 'day')}", playbook(facts, "drill"))
 
 
@@ -145,7 +139,7 @@ def newest_snapshot(facts: Facts) -> float:
 # --- versions, hosts, inventory ----------------------------------------------------------------------------------------
 
 
-def _versions(facts: Facts) -> Iterator[Finding]:
+def versions(facts: Facts) -> Iterator[Finding]:
     wanted = facts.topology["versions"]
     running = [(_upgrade.PACKAGES[one], version, name) for name, host in facts.hosts.items() for one, version in host.versions.items()]
     other = [
@@ -159,18 +153,18 @@ def _versions(facts: Facts) -> Iterator[Finding]:
 def _skew(facts: Facts) -> Iterator[tuple[str, str]]:
     """Violations of the version skew policy of Kubernetes, each with its host."""
     parsed = {name: {one: _version.parse(version) for one, version in host.versions.items()} for name, host in facts.hosts.items()}
-    servers = {versions["kube-apiserver"] for versions in parsed.values() if "kube-apiserver" in versions}
-    for name, versions in parsed.items():
+    servers = {running["kube-apiserver"] for running in parsed.values() if "kube-apiserver" in running}
+    for name, running in parsed.items():
         # A compromised host may report another major version, which cannot be compared.
         with contextlib.suppress(_version.VersionError):
-            problem = _version.api_servers_problem(servers) if "kube-apiserver" in versions else ""
-            if "kubelet" in versions and not problem:
-                problem = _version.kubelet_problem(kubelet=versions["kubelet"], api_servers=servers)
+            problem = _version.api_servers_problem(servers) if "kube-apiserver" in running else ""
+            if "kubelet" in running and not problem:
+                problem = _version.kubelet_problem(kubelet=running["kubelet"], api_servers=servers)
             if problem:
                 yield f"unsupported by Kubernetes: {problem}", name
 
 
-def _hosts(facts: Facts) -> Iterator[Finding]:
+def fitness(facts: Facts) -> Iterator[Finding]:
     observed = {name: host for name, host in facts.hosts.items() if not host.problem}
     allowed = {name: facts.topology["hosts"][name]["requirements"]["clock_skew"] for name in observed}
     problems = {
@@ -184,20 +178,20 @@ def _hosts(facts: Facts) -> Iterator[Finding]:
         yield Finding(WARNING, HOSTS, f"a reboot is pending on {show_hosts(pending)}", playbook(facts, "reboot"), pending)
 
 
-def _room(facts: Facts) -> Iterator[Finding]:
+def room(facts: Facts) -> Iterator[Finding]:
     room, nodes = facts.topology.get("room_for_nodes"), len(facts.api.nodes)
     if room and nodes >= room * NEARLY_ALL:
         what = f"{nodes} nodes use the pod network {facts.topology['networks']['pods']}, which has room for {room} and cannot grow"
         yield Finding(WARNING, NETWORK, what, "kubectl get nodes --output=custom-columns=NAME:.metadata.name,SUBNET:.spec.podCIDR")
 
 
-def _checkout(facts: Facts) -> Iterator[Finding]:
+def checkout(facts: Facts) -> Iterator[Finding]:
     """The cluster may be well, and other control nodes may be current."""
     for one in facts.outdated:
         yield Finding(WARNING, KEYS if one.kind in KEY_KINDS else INVENTORY, f"site would refuse this checkout. {one.what}", one.remedy)
 
 
-def _inventory(facts: Facts) -> Iterator[Finding]:
+def inventory(facts: Facts) -> Iterator[Finding]:
     """Differences between the inventory and the cluster that are visible without a plan."""
     topology, site = facts.topology, playbook(facts, "site")
     if new := tuple(name for name, host in facts.hosts.items() if not host.problem and not host.units):

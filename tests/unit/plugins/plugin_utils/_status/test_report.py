@@ -67,6 +67,7 @@ def test_data_is_stable() -> None:
     report = json.loads(json.dumps(_report.data(facts(**BROKEN)), allow_nan=False))
     assert report["state"] == "broken"
     assert report["findings"][0] == {
+        "check": "hosts",
         "state": "broken",
         "category": "etcd",
         "also": ["api", "nodes"],

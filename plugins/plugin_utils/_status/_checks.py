@@ -1,0 +1,103 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the table of all checks of the playbook status."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Callable, Iterable
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
+    _control_plane,
+    _hosts,
+    _nodes,
+    _pod_network,
+    _upkeep,
+    _workloads,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import Finding
+
+
+@dataclasses.dataclass(frozen=True)
+class Check:
+    """One thing that the playbook status asks about a cluster.
+
+    Attributes:
+        name: its name in C(status.json). Programs of users rely on it.
+        question: what it asks. A healthy cluster answers yes.
+        verdict: a pure function that yields a finding for each problem, with the cause and a command.
+        remedy: what helps, for the list of checks in the documentation.
+    """
+
+    name: str
+    question: str
+    verdict: Callable[[Facts], Iterable[Finding]]
+    remedy: str
+
+
+CHECKS = (
+    Check("hosts", "Can each host be observed?", _hosts.unobserved, "Start the host, or repair SSH and Python on it."),
+    Check("components", "Does each component run?", _hosts.stopped, "Read the state of its unit. `site` starts it."),
+    Check("trust", "Do all processes trust the current CAs?", _hosts.cut_off, "Run `rotate_ca`."),
+    Check("drift", "Do the hosts still have what `site` has set up?", _hosts.drift, "Run `site`."),
+    Check(
+        "etcd",
+        "Has etcd a leader, healthy members, room and no alarm?",
+        _control_plane.etcd,
+        "Read the journal of the member, or run `maintain_etcd`.",
+    ),
+    Check("etcd_events", "Is the etcd for Events healthy?", _control_plane.events, "Run `site` or `maintain_etcd`."),
+    Check("api_servers", "Is each API server ready?", _control_plane.api_servers, "Read the state of its unit."),
+    Check(
+        "virtual_address",
+        "Does exactly one master hold the virtual address?",
+        _control_plane.virtual_address,
+        "Read the journal of `api-virtual-address`.",
+    ),
+    Check("nodes_ready", "Is each node registered and Ready?", _nodes.ready, "Describe the node, or read the state of kubelet."),
+    Check("nodes_schedulable", "Do the nodes take new pods?", _nodes.schedulable, "Uncordon the node, or repair what has tainted it."),
+    Check(
+        "pools",
+        "Can machines join the pools, and do their agents work?",
+        _nodes.pools,
+        "Describe the node, or raise the maximum of the pool.",
+    ),
+    Check("pod_network", "Do the pods of all nodes reach each other?", _pod_network.reach, "Open the firewall, then run `smoke_test`."),
+    Check("network_policies", "Are the NetworkPolicies enforced?", _pod_network.policies, "Set `cluster_network_policy: enforce`."),
+    Check(
+        "addons", "Are the Deployments and DaemonSets of `kube-system` ready?", _workloads.addons, "Describe the workload, or run `site`."
+    ),
+    Check(
+        "certificates",
+        "Are the certificates of the hosts valid, and renewed in time?",
+        _upkeep.certificates_of_hosts,
+        "Run `renew_certificates`, or `site` if one has expired.",
+    ),
+    Check("authorities", "Are the CAs valid for 90 more days, and has their rotation ended?", _upkeep.authorities, "Run `rotate_ca`."),
+    Check("keys", "Do all masters have the same keys, and has their rotation ended?", _upkeep.keys, "Run `site` or `rotate_keys`."),
+    Check("backups", "Is there a recent backup, with the keys?", _upkeep.backups, "Run `backup`."),
+    Check("drill", "Has the last drill passed, and is it recent?", _upkeep.drill, "Run `drill`."),
+    Check("versions", "Do the versions of the inventory run, within the version skew policy?", _upkeep.versions, "Run `upgrade`."),
+    Check(
+        "host_fitness",
+        "Do the hosts have free disk space, the right time, and no pending reboot?",
+        _upkeep.fitness,
+        "Free space, set the clock, or run `reboot`.",
+    ),
+    Check(
+        "room_for_nodes",
+        "Has the pod network room for more nodes?",
+        _upkeep.room,
+        "Remove nodes, or move to a cluster with a larger pod network.",
+    ),
+    Check("checkout", "Are the inventory and `pki` of this control node current?", _upkeep.checkout, "Update the checkout."),
+    Check(
+        "inventory",
+        "Does the cluster have the hosts and components of the inventory, and no others?",
+        _upkeep.inventory,
+        "Run `site`, `remove` or `heal`.",
+    ),
+)
+"""Causes come before their effects, because a check leaves out what earlier ones have reported: see Facts.reported."""
