@@ -6,7 +6,7 @@
 # each       likewise, but one after the other
 # once       likewise, but only the first one that has answered, because the step works on the whole cluster
 # needs      a field of the plan that has to be true or filled. unless is the opposite
-# settings   variables of which the inventory has to set one
+# settings   variables of which the inventory has to set one. test_steps.py compares them with those that the tasks read
 # instance   events, for the etcd for Events
 # compares   the step finds out itself what differs. So the stages preview and verify run it too, in check mode, or the tasks that this names
 # registers  the variable with its result, from which the plan of each host is made
@@ -130,6 +130,7 @@ start_nodes:
 
 pools:
   - {name: Report the nodes that failed, run: upgrade/report_failure, once: run.failed_nodes}
+  # Its preview has tasks of its own, because the batches depend on machines that come and go. A plan must not.
   - {name: Update the pools, run: pools/update, once: survey.pool_master, compares: pools/preview}
 
 finish:
