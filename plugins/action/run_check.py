@@ -82,7 +82,8 @@ class ActionModule(_base.LocalAction):
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        plan = _run_plan.current()
+        view = _run_plan.view(task_vars)
+        plan, run = _model.parse(view), view["run"]
         if arguments["state"] == "begun":
             # This task has the tag always. Further tags come from an import, so the user has chosen to leave the playbook out.
             if not plan.decided and not set(self._task.tags) - {"always"}:
@@ -90,7 +91,6 @@ class ActionModule(_base.LocalAction):
             if plan.decided and arguments["needs"]:
                 _check_limit(arguments["needs"], plan, task_vars)
             return {"verified": []}
-        run = _run_plan.view(task_vars)["run"]
         if arguments["required"] and not run["has_planned"]:
             raise _base.Refused(NO_PLAN)
         changes = dataclasses.replace(plan.changes, verify=_run_plan.remaining(plan.changes.verify, task_vars))

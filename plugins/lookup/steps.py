@@ -76,10 +76,18 @@ def _item(turn: _steps.Turn, *, is_for_all: bool) -> dict[str, Any]:
     }
 
 
-def _items(turns: Sequence[_steps.Turn], variables: Mapping[str, Any], *, plan: _steps.Plan, want: str) -> list[dict[str, Any]]:
+def _turns(stage: str, variables: Mapping[str, Any], *, plan: _steps.Plan, want: str) -> list[_steps.Turn]:
+    if stage != _steps.VERIFY_STEPS:
+        return _steps.turns(stage, plan)
+    host = str(variables["inventory_hostname"]) if want == "own" else None
+    turns = _steps.turns(stage, plan, changed=() if plan["run"]["is_check"] else _journal.changed_steps(host))
+    if host and _host_plans.is_unchanged(variables, survey=plan["survey"]["number"], phase=_journal.VERIFY):
+        return [turn for turn in turns if not turn.step.plans]
+    return turns
+
+
+def _items(turns: Sequence[_steps.Turn], variables: Mapping[str, Any], *, want: str) -> list[dict[str, Any]]:
     turns = [turn for turn in turns if not turn.step.settings or any(name in variables for name in turn.step.settings)]
-    if _host_plans.is_unchanged(variables, survey=plan["survey"]["number"], phase=_journal.VERIFY):
-        turns = [turn for turn in turns if not turn.step.plans]
     if want == "in_order":
         batch = {str(name) for name in variables["ansible_play_batch"]}
         return [_item(turn, is_for_all=batch.issubset(turn.hosts)) for turn in turns if not batch.isdisjoint(turn.hosts)]
@@ -92,10 +100,8 @@ class LookupModule(LookupBase):
     def run(self, terms: list[Any], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[Any]:
         self.set_options(direct=kwargs)
         stages, want, plan = [*map(str, terms)], self.get_option("want"), _run_plan.view(variables or {})
-        made = _journal.changes(phase=_journal.APPLY) if _steps.VERIFY_STEPS in stages and not plan["run"]["is_check"] else []
-        changed = {(change.task.step, change.task.host) for change in made}
         try:
-            turns = [turn for stage in stages for turn in _steps.turns(stage, plan, changed=changed)]
+            turns = [turn for stage in stages for turn in _turns(stage, variables or {}, plan=plan, want=want)]
         except _steps.PlanError as error:
             raise AnsibleLookupError(str(error)) from None
-        return [_steps.play_hosts(stages, plan, turns) if want == "hosts" else _items(turns, variables or {}, plan=plan, want=want)]
+        return [_steps.play_hosts(stages, plan, turns) if want == "hosts" else _items(turns, variables or {}, want=want)]

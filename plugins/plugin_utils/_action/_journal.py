@@ -31,6 +31,7 @@ TASK = "task"
 """The kind of a change that its action has not described. Its name is that of the task."""
 
 FILE = "journal"
+_STEPS = "changed_steps"
 
 Key = tuple[str, str, str]
 """Host, kind and name: what tells one change from another."""
@@ -133,6 +134,8 @@ class Notes:
         self.task, self.is_saved = dataclasses.replace(self.task, **state), True
         changes = [{name: value for name, value in vars(one).items() if name != "task"} for one in self.changes]
         _run_folder.append(FILE, [{"id": self._id, "task": vars(self.task), "changes": changes}])
+        if changes and self.task.step and not self.only_compares:
+            _run_folder.append(f"{_STEPS}/{digest(self.task.host)}", [[self.task.step, self.task.host]])
 
 
 def phase_of(variables: Mapping[str, Any]) -> str:
@@ -171,3 +174,9 @@ def changes(*, phase: str, since: int = 0) -> list[Change]:
         file.seek(since)
         latest = {identity: found for identity, task, found in parse(file) if task.phase == phase}
     return [change for found in latest.values() for change in found]
+
+
+def changed_steps(host: str | None = None) -> set[tuple[str, str]]:
+    """Step and host of the tasks with changes in the real stages. Each host has a file, because thousands of them ask for their own."""
+    names = [digest(host)] if host else [one.name for one in _run_folder.path(_STEPS).glob("*")]
+    return {(step, name) for file in names for step, name in _run_folder.entries(f"{_STEPS}/{file}")}
