@@ -24,6 +24,7 @@ before_changes:
 fetch:
   # The stage plan would refuse the same, but only after hosts have got programs and certificates.
   - {name: Check the data of etcd, run: etcd/check_data, hosts: survey.members_to_check}
+  - {name: Check the data of the etcd for Events, run: etcd/check_events_data, instance: events, hosts: survey.members_to_check, needs: survey.with_events}
   - {name: Send new CAs and keys to the remote before a host uses them, run: pki/send_keys, once: cluster.with_remote}
   # Before anything is installed, so that a missing or wrong file for one host stops the run for all.
   - name: Fetch and verify the programs

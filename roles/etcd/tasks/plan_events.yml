@@ -4,16 +4,8 @@
     __etcd_instance: events
     __etcd_wanted: "{{ 'etcd_events' in __etcd_self.kinds }}"
   block:
-    - name: Decide which members bootstrap it, keep their data, or join
-      quorate.kubernetes.etcd_bootstrap:
-        events: true
-        data: "{{ __etcd_log }}"
-        cluster: "{{ cluster_topology.etcd_events_initial_cluster }}"
-        token: "{{ __etcd_token }}"
-      # One decision for all members.
-      run_once: true
-      when: __etcd_wanted
-      register: etcd_events_bootstrap_plan
+    - name: Check the data of the members
+      ansible.builtin.import_tasks: check_events_data.yml
 
     - name: Compare the member with its definition
       quorate.kubernetes.component_plan:

@@ -141,3 +141,15 @@ def test_empty_member_that_cannot_join_under_a_limit_gets_nothing(tmp_path):
     Host.create(tmp_path / "hosts", "m3", cluster.groups["masters"]["m3"]["node_address"])
     run = cluster.playbook("site", "--limit=m3")
     assert (run.code, run.changed) == (2, []), run.output[-4000:]
+
+
+@pytest.mark.long
+def test_member_that_cannot_bootstrap_the_etcd_for_events_under_a_limit_gets_nothing(tmp_path):
+    cluster = Cluster(tmp_path)
+    cluster.groups["workers"]["m1"] = {}
+    cluster.playbook("site").ok()
+    cluster.variables["cluster_events_store"] = "separate"
+    cluster.change("m3", certificates={})
+    run = cluster.playbook("site", "--limit=m3")
+    assert (run.code, run.changed) == (2, []), run.output[-4000:]
+    assert "has to be bootstrapped on all hosts of etcd together" in " ".join(run.output.split())
