@@ -24,7 +24,8 @@ options:
     description:
       - A file on the control node. Each run of a playbook appends one line of JSON.
       - The line has C(playbook), which is the file name of the playbook, C(check_mode) and C(hosts).
-      - C(hosts) maps each host to C(modules), C(commands) and C(by_module), which is the number of runs of each module.
+      - C(hosts) maps each host to C(modules), C(commands), C(repeats) and C(by_module), which is the number of runs of each module.
+      - C(repeats) counts those of the modules that only continue a long wait, such as a drain. So it depends on the speed of the cluster.
       - C(commands) counts the commands over the connection. With pipelining, a module needs one. Without it, a module needs several.
     type: path
     env:
@@ -44,7 +45,7 @@ from ansible.plugins.callback import CallbackBase
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _executions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._executions import COMMAND, MODULE
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._executions import COMMAND, MODULE, REPEAT
 
 ON_CONTROL_NODE = frozenset(
     {"add_host", "assert", "debug", "fail", "group_by", "meta", "pause", "set_fact", "set_stats", "validate_argument_spec"}
@@ -61,6 +62,7 @@ def summed(executions: Iterable[list[str]], *, hosts: Iterable[str]) -> dict[str
         name: {
             "modules": sum(1 for host, kind, _module in entries if (host, kind) == (name, MODULE)),
             "commands": sum(1 for host, kind, _module in entries if (host, kind) == (name, COMMAND)),
+            "repeats": sum(1 for host, kind, _module in entries if (host, kind) == (name, REPEAT)),
             "by_module": dict(sorted(Counter(module for host, kind, module in entries if (host, kind) == (name, MODULE)).items())),
         }
         for name in names

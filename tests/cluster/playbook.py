@@ -92,9 +92,12 @@ def smoke_test_results(run: Run) -> list[str]:
 
 
 def module_counts(*, without: str = "") -> dict[str, int]:
-    """How many modules the last run executed on each host that it contacted. One module can be left out."""
+    """How many modules the last run executed on each host that it contacted. One module can be left out.
+
+    A wait counts once however long it takes, so that the speed of the machine does not matter.
+    """
     last = json.loads(Path(os.environ["QUORATE_EXECUTIONS_PATH"]).read_text(encoding="utf-8").splitlines()[-1])
-    counts = {name: host["modules"] - host["by_module"].get(without, 0) for name, host in last["hosts"].items()}
+    counts = {name: host["modules"] - host["repeats"] - host["by_module"].get(without, 0) for name, host in last["hosts"].items()}
     return {name: count for name, count in counts.items() if count}
 
 

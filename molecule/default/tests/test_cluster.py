@@ -23,7 +23,11 @@ from tests.cluster.hosts import created_files, missing_in_preview, run_parallel
 def test_run_executes_few_modules(playbook_runs: list[dict[str, Any]], position: int, max_modules: int) -> None:
     real_runs = [run for run in playbook_runs if run["playbook"] == "site.yml" and not run["check_mode"]]
     assert len(real_runs) >= 2, "converge and idempotence"
-    too_many = {name: counts["by_module"] for name, counts in real_runs[position]["hosts"].items() if counts["modules"] > max_modules}
+    too_many = {
+        name: counts["by_module"]
+        for name, counts in real_runs[position]["hosts"].items()
+        if counts["modules"] - counts["repeats"] > max_modules
+    }
     assert too_many == {}
 
 

@@ -14,7 +14,7 @@ from typing import Any
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action, _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _executions, _host_action, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
@@ -120,6 +120,8 @@ class ApiAction(_host_action.HostAction):
         for executions, (seconds, last) in enumerate(wait_parts(timeout), 1):
             given = {**arguments, "wait_part": {"seconds": seconds, "last": last}}
             name = f"quorate.kubernetes.{self._task.action.rsplit('.', 1)[-1]}"
+            if executions > 1:
+                _host_action.count(self, kind=_executions.REPEAT, name=name)
             part = self._execute_module(module_name=name, module_args=given, task_vars=task_vars)
             result = {**(merge(result, part) if result else part), "executions": executions}
             if part.get("failed") or part.get("unreachable") or not part.get("waiting"):

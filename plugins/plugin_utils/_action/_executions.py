@@ -9,6 +9,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 
 MODULE = "module"
 COMMAND = "command"
+REPEAT = "repeat"
+"""In addition to L(MODULE), if the module only continues the wait of the execution before."""
 
 _FILE = "executions"
 

@@ -75,11 +75,14 @@ def test_summary_is_printed(playbook_run: tuple[dict[str, Any], str]) -> None:
 @pytest.mark.parametrize(
     ("executions", "hosts", "expected"),
     [
-        pytest.param([], ["a"], {"a": {"modules": 0, "commands": 0, "by_module": {}}}, id="nothing playbook_run"),
+        pytest.param([], ["a"], {"a": {"modules": 0, "commands": 0, "repeats": 0, "by_module": {}}}, id="nothing playbook_run"),
         pytest.param(
-            [["b", "module", "x"], ["b", "command", "x"], ["b", "module", "x"], ["a", "command", "raw"]],
+            [["b", "module", "x"], ["b", "command", "x"], ["b", "repeat", "x"], ["b", "module", "x"], ["a", "command", "raw"]],
             [],
-            {"a": {"modules": 0, "commands": 1, "by_module": {}}, "b": {"modules": 2, "commands": 1, "by_module": {"x": 2}}},
+            {
+                "a": {"modules": 0, "commands": 1, "repeats": 0, "by_module": {}},
+                "b": {"modules": 2, "commands": 1, "repeats": 1, "by_module": {"x": 2}},
+            },
             id="modules and commands",
         ),
     ],

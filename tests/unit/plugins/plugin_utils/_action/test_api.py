@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from types import SimpleNamespace
 from typing import Any
+from unittest import mock
 
 import pytest
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _executions, _host_action
 
 
 @pytest.mark.parametrize(
@@ -30,6 +31,15 @@ def test_wait_parts(total: float, parts: list[float]) -> None:
 
 def test_one_hour_needs_few_module_runs() -> None:
     assert len(list(_api.wait_parts(3600))) < 65
+
+
+@pytest.mark.parametrize("rounds", [1, 3])
+def test_each_further_round_of_a_wait_is_counted_as_a_repeat(rounds: int) -> None:
+    action = mock.MagicMock()
+    action._execute_module.side_effect = [*[{"waiting": ["a pod"]}] * (rounds - 1), {"waiting": []}]
+    with mock.patch.object(_executions, "note") as note:
+        result = _api.ApiAction.poll(action, {}, task_vars={}, timeout=300, merge=_api.first_with_last_wait)
+    assert (result["executions"], [call.kwargs["kind"] for call in note.call_args_list]) == (rounds, [_executions.REPEAT] * (rounds - 1))
 
 
 def test_changes_come_from_the_first_run_and_the_wait_from_the_last() -> None:
