@@ -10,6 +10,10 @@
   block:
     - name: Run the tasks of the hook
       ansible.builtin.include_tasks: "{{ cluster_topology.hooks[__cluster_hook] }}"
+
+    # Ansible would run them at the end of the play, when all members or masters have been restarted.
+    - name: Run the handlers of the hook
+      ansible.builtin.meta: flush_handlers
   always:
     - name: Check the facts after the hook
       ansible.builtin.import_tasks: check_facts.yml
