@@ -18,8 +18,8 @@ from ansible.errors import AnsibleError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 
-# ansible-core 2.18 could evaluate such a text, and a host may have chosen it.
-EXPRESSION = re.compile(r"\{[{%#]")
+# ansible-core 2.18 could evaluate such a text, and a host may have chosen it. The header #jinja2: sets other delimiters.
+EXPRESSION = re.compile(r"\{[{%#]|#jinja2:")
 
 
 class _View(_ansible.LazyMapping):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _views
 
@@ -48,3 +49,9 @@ def test_partial_mapping_names_what_it_lacks(read, lacking):
     facts = _views.Partial({"kernel": _views.Partial({"modules": True}), "components": {}})
     read(facts)
     assert list(_views.lacking(facts, name="facts")) == lacking
+
+
+@pytest.mark.parametrize("text", ["{{ 1 }}", "{% raw %}", "#jinja2:variable_start_string:'<',variable_end_string:'>'\n< 1 >"])
+def test_expression_that_a_host_reports_is_not_handed_to_ansible(text):
+    with pytest.raises(AnsibleError, match="reported an expression"):
+        _views.Watched({"resolver": {"path": text}}, set())["resolver"]["path"]
