@@ -58,7 +58,7 @@ class Action(ActionBase):
         if self.notes.only_compares:
             # A run that refuses its plan must not report changes that it has not made.
             return {**{key: value for key, value in result.items() if key != "diff"}, "changed": False}
-        if self._task.diff and result.get("diff") and self._shortens():
+        if self._task.diff and result.get("diff") and self._shortens(task_vars):
             result["diff"] = _short_diff.shortened(result["diff"], self.notes, _cluster_topology.of(task_vars))
         return result
 
@@ -68,9 +68,10 @@ class Action(ActionBase):
         other.notes = self.notes
         return other.perform(task_vars)
 
-    def _shortens(self) -> bool:
+    def _shortens(self, task_vars: Mapping[str, Any]) -> bool:
         """Not with -v, and not for tasks of users, who may read the diff."""
-        return _new_hosts.are_known() and not self._display.verbosity and not self.notes.task.is_hook
+        is_own = task_vars.get("ansible_collection_name") == "quorate.kubernetes" and not self.notes.task.is_hook
+        return is_own and bool(_cluster_topology.find(task_vars)) and _new_hosts.are_known() and not self._display.verbosity
 
     def _journal_task(self, phase: str, task_vars: Mapping[str, Any]) -> _journal.Task:
         module, step = str(self._task.action).rpartition(".")[2], task_vars.get("__cluster_step")

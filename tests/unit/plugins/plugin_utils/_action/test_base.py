@@ -7,11 +7,13 @@ from unittest import mock
 import pytest
 from ansible import constants
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal, _new_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _gate
 
 PHASES = (_journal.PREVIEW, _journal.APPLY, _journal.VERIFY)
 OWN = {"kind": "object", "name": "Secret a", "action": "apply", "content": "secret"}
+TOPOLOGY = {"cluster_topology": {"run": "7", "hosts": {}, "masters": []}}
+IN_ROLE = {"ansible_collection_name": "quorate.kubernetes"}
 CHANGED = {"changed": True, "diff": {"prepared": "step\n"}}
 
 
@@ -80,3 +82,18 @@ def test_gate_ignores_tasks_before_the_playbook():
     run()
     _gate.begin()
     assert _gate.beyond([]) == []
+
+
+@pytest.mark.parametrize(
+    ("variables", "second"),
+    [
+        pytest.param({**TOPOLOGY, **IN_ROLE}, [], id="role of the collection"),
+        pytest.param({**TOPOLOGY, **IN_ROLE, "__cluster_hook": "after_run"}, CHANGED["diff"], id="hook"),
+        pytest.param(TOPOLOGY, CHANGED["diff"], id="later play of the user"),
+        pytest.param({}, CHANGED["diff"], id="on a host outside of the cluster"),
+    ],
+)
+def test_only_diffs_of_the_collection_are_shortened(variables, second):
+    _new_hosts.observed("m1", is_empty=False)
+    assert run(diff=True, variables=variables)["diff"]
+    assert run(diff=True, variables=variables)["diff"] == second
