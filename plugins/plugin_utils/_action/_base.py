@@ -9,6 +9,7 @@ import gc
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
+from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
@@ -54,6 +55,9 @@ class Action(ActionBase):
             result.update(self.perform(task_vars))
         except errors as error:
             result.update(failed=True, msg=str(error))
+        except AnsibleActionFail:
+            self._note({"failed": True}, task_vars)
+            raise
         self._note(result, task_vars)
         if self.notes.only_compares:
             # A run that refuses its plan must not report changes that it has not made.

@@ -6,6 +6,7 @@ from unittest import mock
 
 import pytest
 from ansible import constants
+from ansible.errors import AnsibleActionFail
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal, _new_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _gate
@@ -27,6 +28,8 @@ def run(result=CHANGED, *, notes=(), variables=(), module="new", **keywords):
         def perform(self, _task_vars):
             for one in notes:
                 self.notes.add(**one)
+            if isinstance(result, Exception):
+                raise result
             return {**result, "was_check": self._task.check_mode}
 
     keywords = {"check_mode": False, "diff": False, "run_once": False, "changed_when": [], "args": {}, **keywords}
@@ -97,3 +100,10 @@ def test_only_diffs_of_the_collection_are_shortened(variables, second):
     _new_hosts.observed("m1", is_empty=False)
     assert run(diff=True, variables=variables)["diff"]
     assert run(diff=True, variables=variables)["diff"] == second
+
+
+def test_task_that_raises_is_noted_as_failed():
+    """The history names it."""
+    with pytest.raises(AnsibleActionFail):
+        run(AnsibleActionFail("The master does not answer."))
+    assert [task.has_failed for _id, task, _changes in _journal.parse(_journal.path().read_bytes().splitlines(keepends=True))] == [True]
