@@ -21,6 +21,7 @@ SHOWN_REASONS = 3
 
 LISTED = ("component", "program")
 """The kinds whose names are all shown, without the word for their kind."""
+PLURALS = {"authority": "authorities"}
 INTERRUPTIONS = ("restart", "stop", "drain", "end_pods")
 
 ACTIONS = {"end_pods": "end all pods", "etcd_quorum": "hand the leadership of etcd over"}
@@ -165,6 +166,5 @@ def _words(line: _Line, names: Sequence[str]) -> str:
         return listed
     if line.kind in LISTED:
         return f"{action} {listed}" + (f" ({one_line(line.reason)})" if line.reason else "")
-    if len(names) > SHOWN_NAMES:
-        return f"{action} {len(names)} {line.kind}s"
-    return f"{action} {line.kind}{'s' * (len(names) > 1)} {listed}"
+    kind = line.kind if len(names) == 1 else PLURALS.get(line.kind, f"{line.kind}s")
+    return f"{action} {len(names)} {kind}" if len(names) > SHOWN_NAMES else f"{action} {kind} {listed}"

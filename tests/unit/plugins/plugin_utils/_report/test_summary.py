@@ -42,6 +42,9 @@ def task(host, name, **more):
         ),
         pytest.param([task("w1", "Reset the host")], {"new": {"w1"}}, ["w1: reset the host"], id="an empty host that is not built"),
         pytest.param([Change(CLUSTER, "object", f"Role {one}", "apply") for one in "abcd"], {}, ["cluster: apply 4 objects"], id="many"),
+        pytest.param(
+            [Change(CLUSTER, "authority", one, "cross_sign") for one in "ab"], {}, ["cluster: cross sign authorities a, b"], id="CAs"
+        ),
         pytest.param([task(CONTROL_NODE, "Compare", details=["send it"])], {}, ["control node: send it"], id="the plan of a local action"),
         pytest.param(
             [task("w1", "Install", serves=[SYSTEM]), Change(*SYSTEM, "prepare")], {}, ["w1: prepare packages and firewall"], id="means"
