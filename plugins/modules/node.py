@@ -14,6 +14,7 @@ description:
   - Changes the Node objects of the cluster. Run it on any host that reaches an API server, not on the node itself.
   - It needs one remote execution for any number of nodes. Only a long wait needs a few more.
   - Draining uses the eviction API, so disruption budgets are respected. If a budget blocks an eviction, it is retried until O(wait_timeout).
+  - Draining, cordoning and uncordoning also outlast transient errors until then, such as a webhook that is down or an API server that restarts.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action
@@ -236,6 +237,7 @@ executions:
   type: int
 """
 
+import contextlib
 from collections.abc import Callable, Mapping
 from typing import Any
 
@@ -304,8 +306,7 @@ def present(nodes: _node_apply.Nodes) -> dict[str, Any]:
 
 
 def cordoned(nodes: _node_apply.Nodes) -> dict[str, Any]:
-    nodes.change()
-    return nodes.result()
+    return nodes.result(nodes.change_patiently())
 
 
 def uncordoned(nodes: _node_apply.Nodes) -> dict[str, Any]:
@@ -314,12 +315,13 @@ def uncordoned(nodes: _node_apply.Nodes) -> dict[str, Any]:
 
     def pending() -> list[str]:
         lines = _node_plan.not_ready(names, nodes.live(), version=nodes.options["wait_version"], since=nodes.options["wait_since"])
-        return lines or (_drain_plan.not_ready_again(pods, _drain_apply.pods_on(nodes.client, names), since=rebooted) if pods else [])
+        if pods and not lines:
+            lines = _drain_plan.not_ready_again(pods, _drain_apply.pods_on(nodes.client, names), since=rebooted)
+        if not lines:
+            nodes.change()
+        return lines
 
-    waiting = nodes.wait(pending)
-    if not waiting:
-        nodes.change()
-    return nodes.result(waiting)
+    return nodes.result(nodes.wait(pending))
 
 
 def initialized(nodes: _node_apply.Nodes) -> dict[str, Any]:
@@ -353,7 +355,12 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     nodes = _node_apply.Nodes(client, parameters)
     if check_mode and not client.reachable():
         return {**_node_plan.report_without_server(parameters), "msg": f"No API server answers at {parameters['server']} yet."}
-    client.wait_ready(0 if check_mode else START_SECONDS)
+    if state in ("cordoned", "drained", "uncordoned") and not check_mode:
+        # These outlast an API server that is down for their own time, and report it.
+        with contextlib.suppress(_client.KubernetesError):
+            client.wait_ready(START_SECONDS - parameters["wait_timeout"])
+    else:
+        client.wait_ready(0 if check_mode else START_SECONDS)
     if check_mode:
         return _node_drain.planned(nodes) if state == "drained" else _node_plan.report(nodes.changes(nodes.live()))
     result = STATES[state](nodes)

@@ -29,6 +29,10 @@ MERGE = "application/merge-patch+json"
 
 RETRY_STATUSES = (0, 429, 503, 504)
 RETRY_SECONDS = 0.25
+TRANSIENT_STATUSES = (*RETRY_STATUSES, 408, 500, 502)
+"""For callers that wait anyway. The API server answers 500 while a webhook is down, and a proxy answers 502 while the API server is."""
+UNSENT = "Unsent"
+"""The reason of an error that kept the client from sending a request."""
 
 EXEC_PROTOCOL = "v5.channel.k8s.io"
 """The WebSocket protocol of kubectl exec. The first byte of each message is its channel."""
@@ -61,6 +65,11 @@ class KubernetesError(Exception):
         self.details = dict(details or {})
         self.continue_token = continue_token
 
+    @property
+    def is_transient(self) -> bool:
+        """Whether the same request may succeed later."""
+        return self.status in TRANSIENT_STATUSES and self.reason != UNSENT
+
 
 @dataclasses.dataclass(frozen=True)
 class Identity:
@@ -89,7 +98,8 @@ class ApiPath(str):
         for segment in segments:
             # The API server decodes a path before it splits it. So quoting would not keep these from naming another object.
             if segment in ("", ".", "..") or "/" in segment:
-                raise KubernetesError(f"{show(segment)} is no name in the Kubernetes API, which allows neither a slash nor only dots.")
+                problem = f"{show(segment)} is no name in the Kubernetes API, which allows neither a slash nor only dots."
+                raise KubernetesError(problem, reason=UNSENT)
         return super().__new__(cls, "".join(f"/{urllib.parse.quote(one, safe='', errors='replace')}" for one in segments))
 
     @classmethod
@@ -378,7 +388,8 @@ class Client:
             return response.status, response.read().decode("utf-8", "replace")
         except ssl.SSLCertVerificationError as error:
             self.close()
-            raise KubernetesError(f"{self.server} is not trusted: {error.verify_message}. Is it this cluster's API server?") from error
+            problem = f"{self.server} is not trusted: {error.verify_message}. Is it this cluster's API server?"
+            raise KubernetesError(problem, reason=UNSENT) from error
         except (OSError, http.client.HTTPException) as error:
             self.close()
             # The server may have closed an idle connection. So retry once on a new one before this counts as unavailable.

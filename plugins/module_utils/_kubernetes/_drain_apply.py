@@ -61,7 +61,8 @@ class Draining:
         end = time.monotonic() + timeout
         pause = POLL_SECONDS
         while True:
-            remaining = [decision for decision in self.survey(nodes) if self._remains(decision, not_ready)]
+            remaining = [decision for decision in self.survey(nodes) if _remains(decision, not_ready)]
+            self._evict_all(remaining, end=end)
             if not remaining or time.monotonic() >= end:
                 return remaining
             time.sleep(pause)
@@ -70,52 +71,58 @@ class Draining:
 
     def blocked(self, nodes: Sequence[Mapping[str, Any]], planned: Sequence[_drain_plan.Decision]) -> list[str]:
         """Those of the planned evictions that a disruption budget blocks now, and why, a line each."""
-        causes = self._budget_causes(nodes, planned)
+        causes = self._obstacles(nodes, planned)
         return _drain_plan.remaining_pods([decision for decision in planned if causes[decision.pod]], causes)
 
     def why_remaining(self, nodes: Sequence[Mapping[str, Any]], remaining: Sequence[_drain_plan.Decision]) -> list[str]:
         """Why pods are still on the nodes after a drain, a line each."""
-        causes = self._budget_causes(nodes, remaining)
+        causes = self._obstacles(nodes, remaining)
         for decision in remaining:
-            error_text = self._attempts.get(decision.uid, _Attempts()).cause
-            causes[decision.pod] = causes[decision.pod] or [text for text in (decision.reason, error_text) if text]
+            error, found = self._attempts.get(decision.uid, _Attempts()).cause, causes[decision.pod]
+            if decision.action != _drain_plan.EVICT:
+                found.insert(0, decision.reason)
+            # The API server asks webhooks before it looks at budgets.
+            elif error and (not found or "webhook" in error):
+                found.insert(0, error)
+            elif not found and decision.uid not in self._accepted:
+                found.append("the evictions of other pods have taken all the time")
         return _drain_plan.remaining_pods(remaining, causes)
 
-    def _budget_causes(self, nodes: Sequence[Mapping[str, Any]], decisions: Sequence[_drain_plan.Decision]) -> dict[str, list[str]]:
-        """Why disruption budgets block the eviction of each pod, by its C(namespace/name). Empty for a pod that none blocks."""
+    def _obstacles(self, nodes: Sequence[Mapping[str, Any]], decisions: Sequence[_drain_plan.Decision]) -> dict[str, list[str]]:
+        """The budgets that block the eviction of each pod, or what delays its end, by its C(namespace/name)."""
         if not decisions:
             return {}
         pods = {_key(pod): pod for pod in self._pods(nodes)}
         budgets = self._client.collection(_client.BUDGETS.path())
         found = {decision.pod: pods.get((decision.namespace, decision.name)) for decision in decisions}
-        return {name: _drain_plan.blocking_budgets(pod, budgets) if pod else [] for name, pod in found.items()}
+        return {
+            name: [*_drain_plan.blocking_budgets(pod, budgets), *_drain_plan.why_terminating(pod, now=time.time())] if pod else []
+            for name, pod in found.items()
+        }
 
-    def _remains(self, decision: _drain_plan.Decision, not_ready: set[str]) -> bool:
-        if decision.action == _drain_plan.LEAVE:
-            return False
-        if decision.action == _drain_plan.AWAIT:
-            return decision.node not in not_ready
-        if decision.action == _drain_plan.EVICT and decision.uid not in self._accepted:
-            return self._evict(decision) != _drain_plan.GONE
-        return True
+    def _evict_all(self, decisions: Iterable[_drain_plan.Decision], *, end: float) -> None:
+        """Try each eviction that is due. A webhook that hangs costs many seconds for each pod, so such a failure after C(end) is the last."""
+        waiting = [decision for decision in decisions if decision.action == _drain_plan.EVICT and decision.uid not in self._accepted]
+        for decision in sorted(waiting, key=lambda one: self._attempts.get(one.uid, _Attempts()).due):
+            began = time.monotonic()
+            if began < self._attempts.get(decision.uid, _Attempts()).due:
+                return
+            self._evict(decision)
+            if decision.uid not in self._accepted and time.monotonic() >= max(end, began + SLOW_POLL_SECONDS):
+                return
 
-    def _evict(self, decision: _drain_plan.Decision) -> str:
-        """Try to evict a pod once, unless it is too early for the next attempt. Returns the result."""
-        attempts = self._attempts.get(decision.uid, _Attempts())
-        if time.monotonic() < attempts.due:
-            return _drain_plan.RETRY
+    def _evict(self, decision: _drain_plan.Decision) -> None:
         path = _client.PODS.path(name=decision.name, namespace=decision.namespace) / "eviction"
         try:
             self._client.request("POST", path, body=_drain_plan.eviction(decision, grace_period=self._grace_period))
         except _client.KubernetesError as error:
-            meaning = _drain_plan.after_eviction_error(error.status, error.details, str(error))
-            if meaning == _drain_plan.FAILED:
+            if _drain_plan.after_eviction_error(error.status, error.details, str(error)) == _drain_plan.FAILED:
                 raise _client.KubernetesError(f"Evicting the pod {decision.pod} failed: {error}", status=error.status) from error
-            due = time.monotonic() + _drain_plan.backoff(attempts.count)
-            self._attempts[decision.uid] = _Attempts(attempts.count + 1, due, str(error))
-            return meaning
-        self._accepted[decision.uid] = decision.pod
-        return _drain_plan.ACCEPTED
+            count = self._attempts.get(decision.uid, _Attempts()).count
+            self._attempts[decision.uid] = _Attempts(count + 1, time.monotonic() + _drain_plan.backoff(count), str(error))
+        else:
+            self._attempts.pop(decision.uid, None)
+            self._accepted[decision.uid] = decision.pod
 
     def _pods(self, nodes: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]:
         return pods_on(self._client, _by_name(nodes))
@@ -127,6 +134,10 @@ def pods_on(client: _client.Client, names: Iterable[str]) -> list[dict[str, Any]
     for name in names:
         pods += client.collection(_client.PODS.path(), query=_client.with_field("spec.nodeName", name))
     return pods
+
+
+def _remains(decision: _drain_plan.Decision, not_ready: set[str]) -> bool:
+    return decision.node not in not_ready if decision.action == _drain_plan.AWAIT else decision.action != _drain_plan.LEAVE
 
 
 def _key(thing: Mapping[str, Any]) -> tuple[str, str]:

@@ -10,10 +10,10 @@ import time
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _readiness
 
 EVICT, LEAVE, REFUSE, AWAIT = "evict", "leave", "refuse", "await"
-ACCEPTED, GONE, RETRY, FAILED = "accepted", "gone", "retry", "failed"
+RETRY, FAILED = "retry", "failed"
 
 MIRROR = "kubernetes.io/config.mirror"
 BACKOFF_SECONDS = (0.5, 1.0, 2.0, 4.0, 5.0)
@@ -128,7 +128,7 @@ def not_ready_again(wanted: Iterable[str], pods: Iterable[Mapping[str, Any]], *,
         since: when the host was rebooted, in seconds since the epoch. Until kubelet reports the new containers, the pod has its status from before.
     """
     found = {pod_name(pod): pod for pod in pods}
-    rebooted = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(since))
+    rebooted = _api_time(since)
     return [
         f"pod {name}: it is not ready again"
         for name in wanted
@@ -226,7 +226,7 @@ def eviction(decision: Decision, *, grace_period: Optional[int]) -> dict[str, An
 
 
 def after_eviction_error(status: int, details: Mapping[str, Any], message: str = "") -> str:
-    """What to conclude from a refused eviction: the pod is C(gone), C(retry) later, or the eviction has C(failed).
+    """What to conclude from a refused eviction: C(retry) later, or the eviction has C(failed). A retry is safe, because the request has the UID.
 
     Args:
         status: HTTP status of the response; 0 if there was none.
@@ -234,14 +234,33 @@ def after_eviction_error(status: int, details: Mapping[str, Any], message: str =
         message: the error message.
     """
     causes = {cause.get("reason") for cause in details.get("causes") or []}
-    # 409 means that the UID does not match: a new pod has the name.
-    if status in (404, 409):
-        return GONE
-    # 429 means a disruption budget, or too many requests. A terminating namespace deletes its pods by itself.
-    # After an error of etcd the eviction may have happened. A retry is safe, because the request contains the UID.
-    if status in (0, 429, 503, 504) or "NamespaceTerminating" in causes or "etcdserver: " in message:
+    # 404 and 409 mostly mean that the pod is gone. But they can be about its budget too, so only the next list of pods tells.
+    if status in (*_client.TRANSIENT_STATUSES, 404, 409):
         return RETRY
-    return FAILED
+    # A terminating namespace deletes its pods by itself. A budget forbids evictions while its controller lags behind.
+    return RETRY if causes & {"NamespaceTerminating", "DisruptionBudget"} or "poddisruptionbudget.policy" in message.lower() else FAILED
+
+
+def why_terminating(pod: Mapping[str, Any], *, now: float) -> list[str]:
+    """What keeps a pod that is being deleted; empty for other pods."""
+    metadata = pod["metadata"]
+    deadline, grace = metadata.get("deletionTimestamp"), metadata.get("deletionGracePeriodSeconds")
+    causes = []
+    # kubelet sets the grace period to 0 once the containers have ended.
+    if deadline and grace and deadline > _api_time(now):
+        causes.append(f"its containers have a grace period of {grace} s, until {deadline}")
+    elif deadline and grace:
+        causes.append(
+            f"its grace period ended at {deadline}, but the kubelet of {(pod.get('spec') or {}).get('nodeName')} has not reported the end of its "
+            "containers: check kubelet and the container runtime there"
+        )
+    if deadline and metadata.get("finalizers"):
+        causes.append(f"it waits for the finalizer {', '.join(metadata['finalizers'])}: check the controller that has set it")
+    return causes
+
+
+def _api_time(seconds: float) -> str:
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
 
 
 def backoff(attempt: int) -> float:

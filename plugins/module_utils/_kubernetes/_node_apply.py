@@ -85,16 +85,44 @@ class Nodes:
             with contextlib.suppress(_client.KubernetesError):
                 self.client.delete(_client.PODS.path(name=name, namespace=namespace), grace_period=0, uid=uid)
 
-    def wait(self, pending: Callable[[], list[str]]) -> list[str]:
-        """Wait until nothing is pending. Return what still is when the time is over."""
-        end = time.monotonic() + self.timeout
+    def wait(self, pending: Callable[[], list[str]], *, timeout: float | None = None) -> list[str]:
+        """Wait until nothing is pending, also through transient errors of the API. Return what still is when the time is over."""
+        end = time.monotonic() + (self.timeout if timeout is None else timeout)
+        known: list[str] = []
         while True:
             began = time.monotonic()
-            lines = pending()
+            try:
+                lines = known = self._once_authorized(pending)
+            except _client.KubernetesError as error:
+                if not error.is_transient:
+                    raise
+                lines = [str(error), *known]
             if not lines or time.monotonic() >= end:
                 return lines
             # A list of thousands of nodes must not keep the API server busy.
             time.sleep(max(POLL_SECONDS, min(2 * (time.monotonic() - began), end - time.monotonic(), LONGEST_PAUSE)))
+
+    def _once_authorized(self, pending: Callable[[], list[str]]) -> list[str]:
+        """An API server that starts forbids requests until it has read the RBAC objects. So only the refusal of a ready one counts."""
+        try:
+            return pending()
+        except _client.KubernetesError as error:
+            if error.status != 403:
+                raise
+        try:
+            self.client.wait_ready(0)
+        except _client.KubernetesError as error:
+            raise _client.KubernetesError(f"The API server {self.client.server} forbids requests, and is not ready", status=503) from error
+        return pending()
+
+    def change_patiently(self, *, state: str = "", timeout: float | None = None) -> list[str]:
+        """Like L(change), but through transient errors. Return the last one when the time is over."""
+
+        def pending() -> list[str]:
+            self.change(state=state)
+            return []
+
+        return self.wait(pending, timeout=timeout)
 
     def result(self, waiting: Iterable[str] = ()) -> dict[str, Any]:
         return {**_node_plan.report(self.done), "waiting": list(waiting)}

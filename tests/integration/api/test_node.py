@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import pytest
@@ -168,10 +169,33 @@ def test_node_is_uncordoned_if_two_budgets_block_the_eviction(cluster: harness.C
     with harness.SimulatedKubelets(cluster, namespace, nodes=["e1"]):
         # Not the number of healthy pods in a budget, because each pod is counted for only one of the two.
         harness.wait_for(lambda: phases() == ["Running"] * 2, description="two running pods")
-        failed = cluster.run_module("node", name="e1", state="drained", wait_timeout=20, uncordon_on_failure=True)
+        failed = cluster.run_module("node", name="e1", state="drained", wait_timeout=2, uncordon_on_failure=True)
     assert failed["failed"]
     assert "more than one PodDisruptionBudget" in failed["msg"]
     assert not cluster.get("node", "e1")["spec"].get("unschedulable")
+
+
+def test_drain_waits_for_a_webhook_that_is_down(cluster: harness.Cluster, namespace: str) -> None:
+    webhook = {
+        "name": "guard.example.com",
+        "admissionReviewVersions": ["v1"],
+        "sideEffects": "None",
+        "clientConfig": {"service": {"namespace": namespace, "name": "absent"}},
+        "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": namespace}},
+        "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods/eviction"]}],
+    }
+    kind = "ValidatingWebhookConfiguration"
+    cluster.create({"apiVersion": "admissionregistration.k8s.io/v1", "kind": kind, "metadata": {"name": namespace}, "webhooks": [webhook]})
+    cluster.create_node("h1", ready=False)
+    cluster.create(pod("guarded", namespace=namespace, node="h1"))
+    failed = cluster.run_module("node", name="h1", state="drained", force=True, wait_timeout=1, uncordon_on_failure=True)
+    assert "could not be drained within 1 s" in failed["msg"]
+    assert 'failed calling webhook "guard.example.com"' in failed["msg"]
+    with ThreadPoolExecutor(1) as pool:
+        drain = pool.submit(cluster.run_module, "node", name="h1", state="drained", force=True, wait_timeout=60)
+        harness.wait_for(lambda: bool(cluster.get("node", "h1")["spec"].get("unschedulable")), description="the cordon")
+        cluster.kubectl("delete", kind, namespace)
+    assert drain.result()["evicted"] == [f"{namespace}/guarded"], drain.result()
 
 
 def test_daemon_set_pods_are_not_evicted(cluster: harness.Cluster, namespace: str) -> None:

@@ -153,14 +153,19 @@ def test_selects(selector: dict[str, Any], expected: bool) -> None:
 @pytest.mark.parametrize(
     ("status", "details", "message", "meaning"),
     [
-        pytest.param(404, {}, "", "gone", id="pod deleted"),
-        pytest.param(409, {}, "", "gone", id="other pod with the same name"),
+        pytest.param(404, {}, "", "retry", id="pod or budget deleted"),
+        pytest.param(409, {}, "", "retry", id="other pod with the same name, or conflict on the budget"),
         pytest.param(429, {"causes": [{"reason": "DisruptionBudget"}]}, "", "retry", id="budget"),
         pytest.param(0, {}, "", "retry", id="no response"),
         pytest.param(503, {}, "", "retry", id="API server shutting down"),
         pytest.param(403, {"causes": [{"reason": "NamespaceTerminating"}]}, "", "retry", id="namespace terminating"),
         pytest.param(403, {}, "", "failed", id="forbidden"),
-        pytest.param(500, {}, "This pod has more than one PodDisruptionBudget", "failed", id="two budgets"),
+        pytest.param(500, {}, "This pod has more than one PodDisruptionBudget", "retry", id="two budgets"),
+        pytest.param(500, {}, 'failed calling webhook "guard"', "retry", id="webhook down"),
+        pytest.param(502, {}, "", "retry", id="proxy without API server"),
+        pytest.param(403, {}, 'poddisruptionbudget.policy "web" is forbidden: DisruptedPods map too big', "retry", id="budget lags"),
+        pytest.param(400, {}, 'admission webhook "guard" denied the request', "failed", id="webhook denies"),
+        pytest.param(401, {}, "", "failed", id="unknown certificate"),
         pytest.param(500, {}, "failed: etcdserver: request timed out (HTTP 500)", "retry", id="etcd has no leader"),
     ],
 )
