@@ -5,8 +5,10 @@
 
 from __future__ import annotations
 
+import codecs
 import contextlib
 import os
+import re
 import stat
 import tempfile
 from collections.abc import Iterator
@@ -32,6 +34,15 @@ def read(path: str) -> Optional[bytes]:
         return None
     except OSError as error:
         raise LocalError(f"Reading {path} on the control node failed: {error.strerror}.") from error
+
+
+def text(content: bytes) -> str:
+    """The content of a file that a user may have saved, in UTF-8 or UTF-16, without byte order marks and with the line ends of Unix."""
+    marks = {codecs.BOM_UTF32_LE: "utf-32", codecs.BOM_UTF32_BE: "utf-32", codecs.BOM_UTF16_LE: "utf-16", codecs.BOM_UTF16_BE: "utf-16"}
+    unmarked = "utf-16-be" if content[:1] == b"\0" else "utf-16-le" if content[1:2] == b"\0" else "utf-8"
+    encoding = next((name for mark, name in marks.items() if content.startswith(mark)), unmarked)
+    # Files that were joined have a mark in the middle.
+    return re.sub(r"(?m)^\ufeff+", "", re.sub(r"\r\n?", "\n", content.decode(encoding, "replace")))
 
 
 def write_private(path: str, content: bytes) -> None:

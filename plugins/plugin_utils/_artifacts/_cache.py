@@ -22,6 +22,7 @@ from typing import IO, Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
 
@@ -221,7 +222,7 @@ class LockFile:
 
     def _text(self) -> str:
         try:
-            with open(self.path, encoding="utf-8") as file:
-                return file.read()
+            with open(self.path, "rb") as file:
+                return _local.text(file.read())
         except FileNotFoundError:
             return ""

@@ -162,16 +162,17 @@ def parse_lock(text: str, path: str) -> dict[str, str]:
     """Parse a lock file, which has the format of sha256sum. Returns the digests by key."""
     lock: dict[str, str] = {}
     for number, line in enumerate(text.splitlines(), 1):
-        if line.startswith("#"):
+        words = line.partition("#")[0].split()
+        if not words:
             continue
-        digest, _space, key = line.strip().partition("  ")
-        if line.strip() and (not _SHA256.match(digest) or not key or lock.get(key, digest) != digest):
+        # A key in another spelling would pin nothing. sha256sum marks binary files with a star, and find starts paths with a dot.
+        digest, key = words[0].lower(), words[-1].removeprefix("*").replace("\\", "/").removeprefix("./")
+        if len(words) != 2 or not _SHA256.match(digest) or not key.isprintable() or lock.get(key, digest) != digest:
             raise ArtifactError(
                 f"Line {number} of the lock file {path} is not a SHA-256, two spaces and PACKAGE/VERSION/ARCHITECTURE/FILE, each file "
                 "once. Restore the last good version of the file."
             )
-        if key:
-            lock[key] = digest
+        lock[key] = digest
     return lock
 
 

@@ -25,10 +25,11 @@ def parse(text: str, pattern: re.Pattern[str], *, file: str, example: str) -> li
     """
     found = []
     for number, line in enumerate(text.splitlines(), start=1):
-        content = line.partition("#")[0].strip()
+        content = " ".join(line.partition("#")[0].split())
         if not content:
             continue
-        match = pattern.fullmatch(content)
+        # With a character that cannot be seen, the line would be about another host.
+        match = pattern.fullmatch(content) if content.isprintable() else None
         if not match:
             raise RecordError(f"Line {number} of {file} cannot be read: {show(content)}. Write it as: {example}")
         found.append(match.groups())

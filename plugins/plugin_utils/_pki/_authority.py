@@ -57,6 +57,11 @@ class IssuedPair:
     trusted: str
 
 
+def public_keys(content: bytes) -> str:
+    """The file with the public keys for tokens as a run has written it. Git or an editor may have changed its line ends."""
+    return "".join(f"{line}\n" for line in _local.text(content).splitlines())
+
+
 class AuthorityStore:
     """The authorities in a directory of the control node."""
 
@@ -290,7 +295,7 @@ class AuthorityStore:
 
     def service_account_trusted(self) -> str:
         """The public keys that verify tokens of service accounts, as PEM. Empty if there are none yet."""
-        return (self.read(SIGNING_TRUSTED) or b"").decode()
+        return public_keys(self.read(SIGNING_TRUSTED) or b"")
 
     def encryption_keys(self) -> list[dict[str, str]]:
         """The keys that encrypt Secrets in etcd, as C(name) and C(secret) (32 bytes in base64). The first one encrypts new data."""

@@ -133,7 +133,7 @@ def _of_authority(files: Files, authority: str) -> Generation:
 
 
 def _of_signing_key(files: Files, passphrase: str) -> Generation:
-    *trusted, _rest = files[_authority.SIGNING_TRUSTED].decode().split(_rotation.PEM_END)
+    *trusted, _rest = _authority.public_keys(files[_authority.SIGNING_TRUSTED]).split(_rotation.PEM_END)
     ids = [_digest(one + _rotation.PEM_END) for one in trusted]
     stage = ALONE if len(ids) == 1 else ADDED if _authority.NEXT_SIGNING_KEY in files else USED
     former = _id_of_key(files[_authority.FORMER_SIGNING_KEY], passphrase) if _authority.FORMER_SIGNING_KEY in files else ""

@@ -34,7 +34,7 @@ class Update:
 
 def read(folder: str, name: str) -> str:
     """Empty if the record does not exist."""
-    return ((_local.read(os.path.join(folder, name)) if folder else None) or b"").decode("utf-8", "replace")
+    return _local.text((_local.read(os.path.join(folder, name)) if folder else None) or b"")
 
 
 def write(folder: str, name: str, text: str) -> None:

@@ -14,7 +14,7 @@ from typing import Any
 from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
 
 PRIVATE_KEY = "PRIVATE KEY-----"
 
@@ -59,7 +59,7 @@ class Templates:
         path = self._path(name)
         templar = self._templar(os.path.dirname(path))
         templar.available_variables = {**_about(name, path), **self._variables}
-        content = Path(self._action._loader.get_real_file(path)).read_text(encoding="utf-8")
+        content = _local.text(Path(self._action._loader.get_real_file(path)).read_bytes())
         if PRIVATE_KEY in content:
             raise AnsibleActionFail(
                 f"{path} contains a private key, so it is not sent to a host as a template. Correct the variable that names it."

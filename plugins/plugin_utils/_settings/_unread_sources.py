@@ -17,7 +17,7 @@ from typing import Any
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS
 
 # Ansible does not look for hosts in the first three. The playbooks write the others.
@@ -92,7 +92,7 @@ def _text(path: Path) -> str:
             content = file.read(LARGEST)
     except OSError:
         return ""
-    return content.decode("utf-16" if content.startswith((b"\xff\xfe", b"\xfe\xff")) else "utf-8-sig", "replace").replace("\r", "")
+    return _local.text(content)
 
 
 def _is_inventory(path: Path) -> bool:

@@ -1,0 +1,80 @@
+"""Files on the control node mean the same however an editor, a shell or Git has saved them."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _cache, _pins
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _expulsion, _record, _replacement, _tokens
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _authority_apply, _generations
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _revision
+from tests import keys
+
+DIGEST = "ab" * 32
+RECORDS = {
+    _revision.PINS: f"{DIGEST}  runc/1.3.4/amd64/runc\n",
+    _addresses.FILE: "w1 has the address 192.0.2.1\n",
+    _expulsion.FILE: "w1 expelled at 2026-11-21T12:00:00Z, its certificates end by 2099-11-21T12:00:00Z\n",
+    _replacement.FILE: "m2 replaced by s1 at 2026-11-21T12:00:00Z\n",
+    _tokens.FILE: "web needs token_version 2\n",
+}
+AS_BY_GIT = {
+    "CRLF": lambda text: text.replace("\n", "\r\n").encode(),
+    "no last line end": lambda text: text.rstrip("\n").encode(),
+}
+SAVED = {
+    **AS_BY_GIT,
+    "CR": lambda text: text.replace("\n", "\r").encode(),
+    "joined": lambda text: "# M\u00fcller\n".encode("utf-8-sig") + text.encode("utf-8-sig"),
+    "comment in Latin-1": lambda text: f"# M\u00fcller\n{text}".encode("latin-1"),
+    "tabs": lambda text: text.replace(" ", "\t ").encode() if "#" not in text else text.encode(),
+    **{name: lambda text, name=name: text.encode(name) for name in ("utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32")},
+}
+
+
+@pytest.mark.parametrize("saved", SAVED)
+@pytest.mark.parametrize("name", _revision.SUBJECTS)
+def test_record_keeps_its_entries_and_its_revision(tmp_path, name, saved):
+    for text in (RECORDS[name], _revision.advanced(RECORDS[name])):
+        (tmp_path / name).write_bytes(SAVED[saved](text))
+        read = _files.read(str(tmp_path), name)
+        assert _files.PARSERS[name](read) == _files.PARSERS[name](text)
+        assert (_revision.of(read), _revision.is_edited(read)) == (_revision.of(text), _revision.is_edited(text))
+
+
+@pytest.mark.parametrize("saved", SAVED)
+def test_lock_file_keeps_its_pins_when_one_is_added(tmp_path, saved):
+    (path := tmp_path / "lock.txt").write_bytes(SAVED[saved](RECORDS[_revision.PINS]))
+    lock = _cache.LockFile(str(path), _cache.Cache(str(tmp_path / "cache")))
+    lock.add({"a/1/amd64/a": DIGEST})
+    assert lock.read() == {"a/1/amd64/a": DIGEST, "runc/1.3.4/amd64/runc": DIGEST}
+
+
+@pytest.mark.parametrize("rest", ["   a/1/f", " *a/1/f", "  ./a/1/f", "  .\\a\\1\\f", "  a/1/f  # checked by hand"])
+def test_pin_counts_in_the_spelling_of_other_programs(rest):
+    assert _pins.parse_lock(f"{DIGEST.upper()}{rest}", "lock") == {"a/1/f": DIGEST}
+
+
+def test_invisible_character_in_a_name_is_refused():
+    with pytest.raises(_record.RecordError, match="Line 1"):
+        _expulsion.parse("\u200b" + RECORDS[_expulsion.FILE])
+
+
+@pytest.mark.parametrize("saved", AS_BY_GIT)
+def test_pki_stays_the_same(tmp_path, saved):
+    def content():
+        store = _authority.AuthorityStore(str(tmp_path))
+        generations = _generations.of(_archive.files_of(str(tmp_path)), "")
+        return (
+            generations,
+            store.service_account_trusted(),
+            store.trusted("etcd"),
+            store.encryption_keys(),
+            [*store.readable_signing_keys()],
+        )
+
+    _authority_apply.AuthorityMaker(_authority.AuthorityStore(str(tmp_path)), keys.SETTINGS).carry_out()
+    before = content()
+    for path in filter(lambda path: path.is_file(), tmp_path.rglob("*")):
+        path.write_bytes(AS_BY_GIT[saved](path.read_text()))
+    assert content() == before
