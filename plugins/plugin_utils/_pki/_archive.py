@@ -12,7 +12,6 @@ import gzip
 import io
 import os
 import re
-import string
 import tarfile
 from collections.abc import Iterable, Iterator, Mapping
 
@@ -67,19 +66,14 @@ def unpacked(content: bytes, *, below: str = "pki/") -> dict[str, bytes]:
 
 
 def encrypted(files: Mapping[str, bytes], passphrase: str) -> bytes:
-    """ansible-vault strips white space from the ends of a password, so the archive is encrypted without it."""
-    if not (stripped := passphrase.strip(string.whitespace)):
+    if not _vault.stripped(passphrase):
         raise ArchiveError("The passphrase is only white space. Correct pki_archive_passphrase.")
-    return _vault.encrypted(packed(files), stripped)
+    return _vault.encrypted(packed(files), passphrase)
 
 
 def decrypted(content: bytes, passphrase: str) -> bytes:
-    """Earlier versions did not strip the passphrase, so both forms are tried."""
     try:
-        try:
-            return _vault.decrypted(content, passphrase.strip(string.whitespace) or passphrase)
-        except _vault.VaultError:
-            return _vault.decrypted(content, passphrase)
+        return _vault.decrypted(content, passphrase)
     except _vault.VaultError as error:
         raise ArchiveError(str(error)) from None
 

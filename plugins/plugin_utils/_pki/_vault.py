@@ -5,6 +5,9 @@
 
 from __future__ import annotations
 
+import contextlib
+import string
+
 from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
@@ -14,9 +17,19 @@ class VaultError(Exception):
     """Why content cannot be decrypted. The caller adds which file it is."""
 
 
+def stripped(passphrase: str) -> str:
+    """A passphrase as ansible-vault reads it, from a prompt or a file."""
+    return passphrase.strip(string.whitespace)
+
+
+def spellings(passphrase: str) -> list[str]:
+    """How a passphrase may have been given when something was encrypted. A secret of a CI system often ends with a line break."""
+    return list(dict.fromkeys(filter(None, (passphrase, stripped(passphrase), f"{stripped(passphrase)}\n"))))
+
+
 def encrypted(content: bytes, passphrase: str) -> bytes:
     """Without a passphrase the content stays as it is."""
-    return bytes(_ansible.vault(passphrase).encrypt(content)) if passphrase else content
+    return bytes(_ansible.vault(stripped(passphrase) or passphrase).encrypt(content)) if passphrase else content
 
 
 def decrypted(content: bytes, passphrase: str) -> bytes:
@@ -24,10 +37,10 @@ def decrypted(content: bytes, passphrase: str) -> bytes:
         return content
     if not passphrase:
         raise VaultError("it is encrypted and there is no passphrase. Set pki_passphrase")
-    try:
-        return bytes(_ansible.vault(passphrase).decrypt(content))
-    except AnsibleError:
-        raise VaultError("the passphrase is wrong, or the file is damaged") from None
+    for spelling in spellings(passphrase):
+        with contextlib.suppress(AnsibleError):
+            return bytes(_ansible.vault(spelling).decrypt(content))
+    raise VaultError("the passphrase is wrong, or the file is damaged")
 
 
 def is_encrypted(content: bytes) -> bool:

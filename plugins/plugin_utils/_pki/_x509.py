@@ -15,7 +15,7 @@ from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Optional, Union
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _key_encryption, _plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _key_encryption, _plan, _vault
 
 try:
     from cryptography import x509
@@ -116,11 +116,14 @@ def read_private_key(pem: bytes, passphrase: str = "") -> PrivateKey:
     """Read a key from PEM. The error contains only the cause, because the caller knows the file."""
     if is_encrypted(pem) and not passphrase:
         raise X509Error("it is encrypted and there is no passphrase. Set pki_passphrase")
-    try:
-        key = serialization.load_pem_private_key(pem, passphrase.encode() if is_encrypted(pem) else None)
-    except (ValueError, TypeError, UnsupportedAlgorithm) as error:
-        cause = "the passphrase is wrong, or the key is damaged" if is_encrypted(pem) else f"it is no private key ({error})"
-        raise X509Error(cause) from None
+    for spelling in _vault.spellings(passphrase) if is_encrypted(pem) else [""]:
+        try:
+            key = serialization.load_pem_private_key(pem, spelling.encode() or None)
+            break
+        except (ValueError, TypeError, UnsupportedAlgorithm) as error:
+            cause = "the passphrase is wrong, or the key is damaged" if spelling else f"it is no private key ({error})"
+    else:
+        raise X509Error(cause)
     if not isinstance(key, (ec.EllipticCurvePrivateKey, rsa.RSAPrivateKey, ed25519.Ed25519PrivateKey)):
         raise X509Error(f"it is a {type(key).__name__}; only RSA, ECDSA and Ed25519 are supported")
     return key

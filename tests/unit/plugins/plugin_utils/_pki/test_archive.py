@@ -11,7 +11,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _vault
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _vault, _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._archive import ArchiveError
 from tests import keys
 
@@ -59,9 +60,16 @@ def test_ansible_vault_and_tar_can_extract_the_archive(tmp_path: Path, passphras
     assert {path.stat().st_mode & 0o077 for path in (tmp_path / "pki").rglob("*") if path.is_file()} == {0}
 
 
-def test_archive_of_an_earlier_version_opens_with_its_white_space() -> None:
-    for content in (_vault.encrypted(_archive.packed(FILES), "secret\n"), _archive.encrypted(FILES, "secret\n")):
-        assert _archive.open_archive(content, "secret\n") == FILES
+@pytest.mark.parametrize(
+    ("then", "now"), [("secret\n", "secret\n"), (" secret ", " secret "), ("secret\n", "secret"), ("secret", "secret\r\n")]
+)
+def test_what_an_earlier_version_has_encrypted_opens(then: str, now: str) -> None:
+    assert _archive.open_archive(bytes(_ansible.vault(then).encrypt(_archive.packed(FILES))), now) == FILES
+    assert _x509.read_private_key(_x509.private_pem(_x509.make_key("ecdsa-p256"), then), now)
+
+
+def test_everything_in_the_format_of_vault_has_the_passphrase_as_vault_reads_it() -> None:
+    assert _ansible.vault("secret").decrypt(_vault.encrypted(b"keys", " secret\n")) == b"keys"
 
 
 def test_white_space_alone_is_no_passphrase() -> None:
