@@ -102,7 +102,7 @@ def unchanged(action: ActionBase, task_vars: Mapping[str, Any], *, hosts: Iterab
         # The first worker was the model. Those with other answers need another evaluation, which may ask more.
         (answers, alike), *others = _sorted_by_answers(workers, questions).items()
         pending += [(settings, members) for _answers, members in others]
-        if definition and not _views.EXPRESSION.search(answers):
+        if definition and _expressions.is_plain(answers):
             with contextlib.suppress(*ERRORS):
                 found |= {worker.name for worker in alike if definition.matches(worker)}
     return found
@@ -122,7 +122,7 @@ def _sorted_by_settings(action: ActionBase, task_vars: Mapping[str, Any], hosts:
         evaluator = _expressions.Evaluator(action._templar, variables)
         with contextlib.suppress(_expressions.ExpressionError):
             settings = json.dumps(plain(dict(_values(evaluator, {one: variables[one] for one in names.intersection(variables)}))))
-            if not _views.EXPRESSION.search(settings) and _expressions.OMIT not in settings:
+            if _expressions.is_plain(settings) and _expressions.OMIT not in settings:
                 found.setdefault(settings, []).append(Worker(name, topology["hosts"][name], observation, tuple(variables)))
     return found
 

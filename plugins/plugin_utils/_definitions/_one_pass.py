@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import collections
 import dataclasses
+import json
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
@@ -83,6 +84,9 @@ def _differs(action: _base.Action, step: _steps.Step, given: Mapping[str, Any]) 
             results[call.register] = result = _result(action, call.module, arguments, dict(evaluator.given()))
             if _has_findings(result):
                 return True
+            # The next task reads it. Ansible would mark it as text of a host.
+            if not _expressions.is_plain(json.dumps(result, default=str)):
+                raise Undecided(call.module)
     kinds = _cluster_topology.of(given)["hosts"][given["inventory_hostname"]]["kinds"]
     return step.registers not in results or _host_plans.plan(results, _observation.current(given), kinds=kinds) != HostPlan()
 

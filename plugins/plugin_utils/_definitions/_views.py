@@ -9,7 +9,6 @@ They note a question when it is asked. So the filter default, and the test defin
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
@@ -17,9 +16,7 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
-
-# ansible-core 2.18 could evaluate such a text, and a host may have chosen it. The header #jinja2: sets other delimiters.
-EXPRESSION = re.compile(r"\{[{%#]|#jinja2:")
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 
 class _View(_ansible.LazyMapping):
@@ -99,6 +96,6 @@ class Watched(_View):
 
 
 def _harmless(value: Any) -> Any:
-    if EXPRESSION.search(json.dumps(copy := plain(value))):
+    if not _expressions.is_plain(json.dumps(copy := plain(value))):
         raise AnsibleError("The host has reported an expression.")
     return copy

@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import functools
+import re
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
@@ -22,6 +23,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._temp
 
 # Each version of Ansible has another kind of value for omit. This one is the same in all.
 OMIT = "__quorate_omit__"
+
+# ansible-core 2.18 could evaluate such a text, also if a host has chosen it. The header #jinja2: sets other delimiters.
+EXPRESSION = re.compile(r"\{[{%#]|#jinja2:")
 
 DEFAULTS, INTERNAL = "defaults/main.yml", "vars/**/*.yml"
 
@@ -110,7 +114,7 @@ def _trusted(value: Any) -> Any:
 def is_plain(value: Any) -> bool:
     """Whether a value needs no templating and no decryption."""
     if isinstance(value, str):
-        return "{{" not in value and "{%" not in value
+        return not EXPRESSION.search(value)
     if isinstance(value, Mapping):
         return all(is_plain(item) for item in value.values())
     if isinstance(value, (list, tuple)):
