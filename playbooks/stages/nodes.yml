@@ -37,7 +37,7 @@
             name: quorate.kubernetes.workers
             tasks_from: drain
 
-        - name: End the pods, if the container runtime or the subnet changes
+        - name: End the pods, if they need another container runtime, version or network
           ansible.builtin.include_role:
             name: quorate.kubernetes.workers
             tasks_from: end_pods

@@ -9,6 +9,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 
 
 class ActionModule(_host_action.HostAction):
@@ -22,4 +23,5 @@ class ActionModule(_host_action.HostAction):
                 self.notes.add(kind="etcd", name=module, action="set", content=self._task.args, details=details, host=_journal.CLUSTER)
             elif module == "host_reset" and self._task.args.get("pods_only"):
                 self.notes.add(kind="node", name="pods", action="end_pods")
+                result = _observation.with_updated_facts(result, task_vars)
         return _results.with_former_names(self._task.action, result)

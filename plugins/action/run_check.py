@@ -12,7 +12,7 @@ from typing import Any, ClassVar
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _host_plans, _model, _plan_file, _run_plan, _steps, _verify
 
@@ -59,7 +59,8 @@ def _left(planned: HostPlan, variables: Mapping[str, Any], *, matches: bool, run
     steps = [] if matches else _steps.comparisons()
     results = {step.registers: variables[step.registers] for step in steps if _host_plans.has_succeeded(variables.get(step.registers))}
     unknown = {field: getattr(planned, field) for step in steps if step.registers not in results for field in step.plans}
-    return dataclasses.replace(_host_plans.plan(results, observation, kinds=kinds), boot=_host_plans.boot(observation), **unknown)
+    left = _host_plans.plan(results, observation, kinds=kinds)
+    return dataclasses.replace(left, boot=_host_plans.boot(observation), outdated_pods=list(_outdated_pods.of(observation)), **unknown)
 
 
 def _check_limit(needs: str, plan: _model.Plan, task_vars: Mapping[str, Any]) -> None:

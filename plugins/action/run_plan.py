@@ -51,8 +51,12 @@ class Run:
         found_addresses = self._identify(observations) if self._arguments["identify"] else {}
         changes = bool(found_addresses or survey.abilities)
         playbook = plan.cluster.playbook
+        nodes = {name: observations[name] for name in survey.nodes} if playbook.renews_pods else {}
+        renewing = _host_plans.to_renew(self._hostvars, nodes, drain=playbook.drains)
         survey = dataclasses.replace(
             survey,
+            renew_pods=renewing,
+            maybe_unchanged=[name for name in survey.maybe_unchanged if name not in renewing],
             number=plan.survey.number + 1,
             absent=sorted(_run_plan.lost(self._task_vars).intersection(plan.cluster.hosts)),
             members_to_check=[] if playbook.keeps_etcd or playbook.replaces_etcd else survey.members_to_compare,
@@ -75,7 +79,7 @@ class Run:
         return found.addresses
 
     def unchanged(self, plan: _model.Plan) -> _model.Plan:
-        candidates = set(plan.cluster.only_workers).difference(plan.survey.other_version)
+        candidates = set(plan.cluster.only_workers).difference(plan.survey.other_version, plan.survey.renew_pods)
         workers = [name for name in plan.survey.nodes_to_compare if name in candidates]
         found = _alike.unchanged(self._action, self._task_vars, hosts=workers)
         return dataclasses.replace(plan, survey=_decide.without_unchanged(plan.survey, found))
@@ -92,13 +96,15 @@ class Run:
 
     def changes(self, plan: _model.Plan) -> _model.Plan:
         needed, earlier = self._comparisons(plan)
-        plans, store_network = {}, []
+        plans, store_network, renewing = {}, [], set(plan.survey.renew_pods)
         for name in _run_plan.remaining(plan.survey.to_compare, self._task_vars):
             variables = _ansible.raw_variables(self._hostvars, name)
             results = {result: variables[result] for result in earlier if _host_plans.has_succeeded(variables.get(result))}
             results |= {result: plain(_host_plans.result(name, variables, result)) for result, hosts in needed.items() if name in hosts}
             observation = _observation.of_host(variables, run=self._topology["run"])
             plans[name] = _host_plans.plan(results, observation, kinds=self._topology["hosts"][name]["kinds"])
+            if name in renewing:
+                plans[name] = _host_plans.with_new_pods(plans[name], observation)
             if _host_plans.ETCD in results and results[_host_plans.ETCD]["also"]["store_network"]:
                 store_network.append(name)
         plans = _host_plans.with_drains(

@@ -11,6 +11,7 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal, _new_hosts, _run_folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure, _summary
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _gate, _run_plan
 
@@ -44,6 +45,17 @@ def _after_build(changes: Sequence[_journal.Change], task_vars: Mapping[str, Any
     ]
 
 
+def _outdated(topology: _cluster_topology.Topology | None, task_vars: Mapping[str, Any]) -> list[str]:
+    """The pods that the run leaves outdated, a sentence for each reason."""
+    plan = _run_plan.current()
+    if not (topology and plan.cluster.playbook.renews_pods):
+        return []
+    ended = {name for name, one in plan.changes.hosts.items() if one.ends_pods}
+    nodes = [name for name in _run_plan.remaining(plan.survey.nodes, task_vars) if name not in ended or not task_vars["ansible_check_mode"]]
+    observed = _observation.of_hosts(nodes, task_vars["hostvars"], run=topology["run"])
+    return [what for what, _hosts in _outdated_pods.sentences({name: _outdated_pods.of(one) for name, one in observed.items()})]
+
+
 class ActionModule(_base.LocalAction):
     """Print the summary. Fail if the run has gone beyond its approved plan."""
 
@@ -71,6 +83,10 @@ class ActionModule(_base.LocalAction):
             is_built = topology and has_started and _new_hosts.is_new_cluster(topology["masters"])
             then = [*(_after_build(changes, task_vars) if is_built else ()), *filter(None, arguments["next"])]
         then += dict.fromkeys(_run_folder.entries(NOTED))
+        if outdated := _outdated(topology, task_vars):
+            inventory = _failure.inventory_options(task_vars.get("ansible_inventory_sources") or [])
+            command = f"ansible-playbook {inventory} quorate.kubernetes.site {_outdated_pods.RENEWS}"
+            then.append(f"drain these nodes and replace their pods: {command}")
         if left_out or lost:
             then.insert(0, "repair these hosts, and run site for them. The playbook status shows what is broken.")
         summarized = _summary.Run(
@@ -82,6 +98,7 @@ class ActionModule(_base.LocalAction):
             outside=hosts.difference(task_vars["ansible_play_hosts_all"]) if task_vars.get("ansible_limit") else (),
             has_hooks=bool(topology and topology["hooks"]),
             done=[*filter(None, arguments["done"])],
+            outdated=outdated,
             then=then,
         )
         lines = _summary.lines(summarized)

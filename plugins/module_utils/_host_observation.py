@@ -205,7 +205,7 @@ class Restart(TypedDict):
 
 
 class Sections(TypedDict, total=False):
-    """The module host_facts returns all but the last three. A module that changes a host returns what it has changed, and its action merges that in."""
+    """The module host_facts returns all but the last four. A module that changes a host returns what it has changed, and its action merges that in."""
 
     platform: Platform
     compressions: list[str]  # how data for the host may be compressed
@@ -228,6 +228,9 @@ class Sections(TypedDict, total=False):
     reboot: Reboot | None  # None in most playbooks
     etcd_events: EtcdEvents  # only on members of the etcd for Events
     network: Network  # only on request
+    outdated_pods: dict[
+        str, list[str]
+    ]  # only on nodes: what pods "still" do that only new pods end, each with the pods whose names are known
     restarts: dict[str, Restart]  # what this run has restarted
 
 

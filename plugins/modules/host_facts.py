@@ -149,6 +149,11 @@ options:
       - A host that an interrupted run of the playbook C(reboot) has not finished joins the group C(reboot_interrupted).
     type: bool
     default: false
+  runtime_versions:
+    description:
+      - Wanted version of each package of the container runtimes. Pods that use another one are outdated.
+    type: dict
+    default: {}
   versions:
     description:
       - Wanted version of each package.
@@ -260,6 +265,12 @@ ansible_facts:
           returned: always
           type: dict
           sample: {subnet: 10.244.3.0/24, stale: its Node was deleted, silent: [], confined: false}
+        outdated_pods:
+          description:
+            - Why running pods have to be replaced, each reason with the pods whose names are known.
+          returned: on nodes
+          type: dict
+          sample: {use runc 1.5.1 instead of 1.5.2: [shop/web-0]}
         system:
           description:
             - What the preflight needs to know about the operating system and other software.
@@ -323,7 +334,7 @@ from typing import TYPE_CHECKING, Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _installed, _reboot_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _installed, _outdated_pods, _reboot_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe as _components_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _observe as _etcd_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _platform, _system
@@ -359,6 +370,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "etcd_log_directory": {"type": "path"},
     "etcd_snapshot_directory": {"type": "path"},
     "reboot": {"type": "bool", "default": False},
+    "runtime_versions": {"type": "dict", "default": {}},
     # For the action plugin.
     "join_groups": {"type": "bool", "default": True},
     "purpose": {"type": "str", "choices": ["changes", "status"]},
@@ -400,6 +412,8 @@ def observe(params: dict[str, Any]) -> Report:
     }
     if params["etcd_events_directory"]:
         observation["etcd_events"] = _etcd_observe.observe_events(params["etcd_events_directory"])
+    if "kubelet" in records:
+        observation["outdated_pods"] = _outdated_pods.observe(params["runtime_versions"])
     if params["network"]:
         observation["network"] = _network_observe.observe(params["network"], components=records)
     digests.save()

@@ -36,7 +36,7 @@ options:
   pods_only:
     description:
       - Only end all pods, remove what they left in the network, and stop the components of the node. M(quorate.kubernetes.components) starts them again.
-      - This is for a change of the container runtime. Drain the node before.
+      - This is for a change of the container runtime or the subnet, and for outdated pods. Drain the node before.
     type: bool
     default: false
   runtime_directories:
@@ -84,6 +84,14 @@ backed_up:
   returned: always
   type: dict
   sample: {/var/lib/etcd: /var/lib/etcd.backup-20261121T120000Z}
+ended_at:
+  description: Internal. When the pods had ended, in seconds since the epoch.
+  returned: with O(pods_only), unless in check mode
+  type: float
+observation:
+  description: Internal. The components of the host afterwards, as in the fact C(host_observation).
+  returned: with O(pods_only), unless in check mode
+  type: dict
 moved_aside:
   description: Deprecated name of RV(backed_up).
   returned: always
@@ -95,10 +103,12 @@ foreign:
   sample: {/etc/kubernetes: [notes.txt]}
 """
 
+import time
 from contextlib import ExitStack
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _host_reset, _reset_apply, _reset_plan
 
@@ -134,6 +144,10 @@ def main() -> None:
     result: dict[str, Any] = {"changed": False, "plan": [], "backed_up": reset.backed_up}
     with module.failing_on(_host.HostError, _reset_plan.ResetError, prefix="Resetting this host failed", result=result):
         work(reset, apply=not module.check_mode, result=result)
+        if module.params["pods_only"] and not module.check_mode:
+            # Otherwise the module components would take the stopped units for running.
+            records = _observe.read_records()
+            result.update(ended_at=time.time(), observation=_observe.observe(records, records, _files.Digests().load()))
     for warning in reset.warnings:
         module.warn(warning)
     for directory, names in reset.foreign.items():

@@ -75,6 +75,10 @@ options:
         description: Whether it goes on without a few workers that fail.
         type: bool
         default: false
+      renews_pods:
+        description: Whether it replaces outdated pods, on the nodes that it may drain.
+        type: bool
+        default: false
       keeps_etcd:
         description: Whether it leaves the members of etcd as they are.
         type: bool

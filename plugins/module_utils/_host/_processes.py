@@ -11,6 +11,10 @@ import time
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
 
 
+def every() -> list[int]:
+    return [int(name) for name in os.listdir("/proc") if name.isdigit()]
+
+
 def environment(pid: int) -> dict[str, str]:
     """Environment that a process was started with; empty if the process has ended."""
     content = _files.read_file(f"/proc/{pid}/environ") or b""
@@ -24,6 +28,15 @@ def program(pid: int) -> str:
         return os.readlink(f"/proc/{pid}/exe").removesuffix(" (deleted)")
     except OSError:
         return ""
+
+
+def is_replaced(pid: int, digests: _files.Digests) -> bool:
+    """Whether the path of the program of a process has other content by now."""
+    running, path = f"/proc/{pid}/exe", program(pid)
+    try:
+        return not os.path.samefile(running, path) and digests.of(running) != digests.of(path)
+    except OSError:
+        return False
 
 
 def _start_ticks(pid: int) -> int | None:

@@ -14,6 +14,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe as _components_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _processes, _units, _users
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _pod_network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _apply as _pki_apply
@@ -38,7 +39,6 @@ RECORDS = (
 )
 INTERFACES = "/sys/class/net"
 SETTINGS = "/etc/"
-SHIMS = ("containerd-shim", "conmon")
 # With cgroups of version 1 there is one in each hierarchy, and systemd removes only some of them.
 POD_CGROUPS = tuple(f"/sys/fs/cgroup/{hierarchy}{name}" for hierarchy in ("", "*/") for name in ("kubepods", "kubepods.slice"))
 
@@ -171,10 +171,12 @@ def mounted(directories: Iterable[str]) -> list[str]:
 def pod_processes() -> dict[int, str]:
     """Processes of pods and of container shims, each with the path of its program."""
     found = {}
-    for pid in (int(name) for name in os.listdir("/proc") if name.isdigit()):
+    for pid in _processes.every():
         cgroup = (_files.read_file(f"/proc/{pid}/cgroup") or b"").decode("utf-8", "replace")
         program = _processes.program(pid)
         # A containerd of another product, such as Docker, has its own shim, which must not be killed.
-        if _remains.is_of_pod(cgroup) or (os.path.basename(program).startswith(SHIMS) and program in _artifacts_observe.record()):
+        if _remains.is_of_pod(cgroup) or (
+            os.path.basename(program).startswith(_outdated_pods.SHIMS) and program in _artifacts_observe.record()
+        ):
             found[pid] = program
     return found

@@ -12,6 +12,7 @@ import os
 from collections.abc import Callable
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import DATA_DIRECTORY, EVENTS_DIRECTORY
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import PLUGINS, VIRTUAL_ADDRESS_PACKAGES
@@ -67,6 +68,7 @@ def _node_and_member(topology: Topology, name: str, setting: Setting) -> dict[st
     return {
         **({"network": network} if (network := _network(topology, host)) else {}),
         "node": {"name": host["name"], "server": topology["api"]["local"] if "node" in host["kinds"] else ""},
+        **({"runtime_versions": {one: topology["versions"][one] for one in _outdated_pods.PACKAGES}} if "node" in host["kinds"] else {}),
         **({"etcd_directory": _data_directory(setting)} if "etcd" in host["kinds"] else {}),
         **({"etcd_events_directory": events} if events else {}),
         **({"etcd_log_directory": f"{logs}/wal"} if logs else {}),

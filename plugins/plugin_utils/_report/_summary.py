@@ -51,6 +51,7 @@ class Run:
         outside: the hosts outside of the limit.
         has_hooks: whether the inventory has hooks.
         done: what the playbook has to say.
+        outdated: which pods still have to be replaced.
         then: what to do next.
     """
 
@@ -62,6 +63,7 @@ class Run:
     outside: Collection[str] = ()
     has_hooks: bool = False
     done: Sequence[str] = ()
+    outdated: Sequence[str] = ()
     then: Sequence[str] = ()
 
 
@@ -89,6 +91,7 @@ def lines(run: Run) -> list[str]:
         *changes,
         *(["Downtime:", *downtime] if downtime else []),
         *run.done,
+        *(f"Not in effect yet: {line}" for line in run.outdated[:SHOWN_LINES]),
         *(["Hooks may change more than this summary shows."] if run.has_hooks else []),
         *(f"{why}: {show_hosts(hosts, most=SHOWN_ABSENT)}" for why, hosts in absent.items() if hosts),
         *([f"Outside of the limit: {show_hosts(run.outside)}"] if run.outside else []),

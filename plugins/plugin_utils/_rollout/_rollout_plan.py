@@ -65,6 +65,8 @@ class RolloutStep:
         drained: whether the node is drained before.
         replaces_runtime: whether another container runtime replaces that of the node, which ends all its pods.
         renumbers: why the pods of the node need new addresses, which ends them too; empty if they do not.
+        outdated_pods: why the step replaces the pods of the node.
+        ends_pods: whether all pods of the node are ended, for any of these reasons.
     """
 
     stage: str
@@ -75,6 +77,8 @@ class RolloutStep:
     drained: bool = False
     replaces_runtime: bool = False
     renumbers: str = ""
+    outdated_pods: Sequence[str] = dataclasses.field(default_factory=list)
+    ends_pods: bool = False
 
 
 def text(step: RolloutStep) -> str:
@@ -83,7 +87,8 @@ def text(step: RolloutStep) -> str:
     for component, action in step.actions.items():
         by_action.setdefault(action, []).append(component)
     words = " and ".join(f"{action} {', '.join(components)}" for action, components in by_action.items())
-    why = f" ({step.reason})" if step.reason else f" ({step.renumbers}, so all its pods start again)" if step.renumbers else ""
+    cause = step.renumbers or (f"pods still {' and '.join(step.outdated_pods)}" if step.outdated_pods else "")
+    why = f" ({step.reason})" if step.reason else f" ({cause}, so all its pods start again)" if cause else ""
     return f"{step.host}: {words}{why}; {DRAINED if step.drained else ''}{CONDITIONS[step.stage]}"
 
 
@@ -107,6 +112,7 @@ class HostPlan:
         events: like C(etcd), for the etcd for Events; or C(remove).
         programs: whether it lacks programs.
         certificates: whether its certificates or CA bundles change.
+        outdated_pods: why the run replaces the pods of the node.
     """
 
     etcd: str = _plan.UNCHANGED
@@ -124,6 +130,7 @@ class HostPlan:
     events: str = _plan.UNCHANGED
     programs: bool = False
     certificates: bool = False
+    outdated_pods: Sequence[str] = dataclasses.field(default_factory=list)
 
     @property
     def needs_order(self) -> bool:
@@ -138,6 +145,10 @@ class HostPlan:
         """A new container runtime ends all pods, so the node is always drained before."""
         # No other node reaches pods with outdated addresses, so there is nothing to protect.
         return (self.drain or self.replaces_runtime) and not self.renumbers
+
+    @property
+    def ends_pods(self) -> bool:
+        return bool(self.replaces_runtime or self.renumbers or self.outdated_pods)
 
     @property
     def interrupts_node(self) -> bool:
@@ -228,9 +239,16 @@ def _node_steps(plans: Mapping[str, HostPlan], cluster: Cluster) -> list[Rollout
 
 
 def _node_step(number: int, host: str, plan: HostPlan) -> RolloutStep:
-    drained = plan.drained_for_restart
     return RolloutStep(
-        RESTART_NODES, number, host, plan.node, drained=drained, replaces_runtime=plan.replaces_runtime, renumbers=plan.renumbers
+        RESTART_NODES,
+        number,
+        host,
+        plan.node,
+        drained=plan.drained_for_restart,
+        replaces_runtime=plan.replaces_runtime,
+        renumbers=plan.renumbers,
+        outdated_pods=plan.outdated_pods,
+        ends_pods=plan.ends_pods,
     )
 
 

@@ -12,13 +12,13 @@ from typing import Any
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import RESTART, UNCHANGED
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import RESTART, START, UNCHANGED
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._node_plan import CORDONED_BY
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
 
@@ -91,6 +91,19 @@ def boot(observation: Observation) -> str:
 def _is_cordoned(node: Mapping[str, Any]) -> bool:
     """Whether a run may have cordoned the node. The module node checks who cordoned it, before it uncordons it."""
     return bool(node and node["spec"].get("unschedulable") and CORDONED_BY in (node["metadata"].get("annotations") or {}))
+
+
+def to_renew(hostvars: Mapping[str, Any], nodes: Mapping[str, Observation], *, drain: bool) -> list[str]:
+    """The nodes with outdated pods that may be drained."""
+    return [name for name, one in nodes.items() if one.get("outdated_pods") and is_drained(hostvars[name], drain=drain)]
+
+
+def with_new_pods(one: HostPlan, observation: Observation) -> HostPlan:
+    """The plan of a node that replaces its outdated pods. Not while kubelet or the container runtime are down, because evicted pods would not end."""
+    needed = {"kubelet", *_component_table.of_role("container_runtime")}.intersection(observation["components"])
+    if any(one.node.get(name) == START for name in needed):
+        return one
+    return dataclasses.replace(one, node={**one.node, "kubelet": RESTART}, outdated_pods=list(_outdated_pods.of(observation)))
 
 
 def with_drains(topology: Topology, hostvars: Mapping[str, Any], plans: Mapping[str, HostPlan], *, drain: bool) -> dict[str, HostPlan]:

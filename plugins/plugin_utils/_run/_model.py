@@ -25,6 +25,7 @@ class Playbook:
     name: str = ""  # in its plan files; empty if it has none
     drains: bool = False  # whether upgrade_drain decides about drains, and not workers_drain
     leaves_out: bool = False  # whether it goes on without a few workers that fail
+    renews_pods: bool = False  # whether it replaces outdated pods, on the nodes that it may drain
     keeps_etcd: bool = False  # whether the members of etcd stay as they are
     replaces_etcd: bool = False  # whether it replaces their data
 
@@ -73,6 +74,7 @@ class Survey:
     etcd: Hosts = ()  # all members, first those that answer through the quorum
     with_quorum: Hosts = ()
     other_version: Hosts = ()  # run a component in another version than the inventory wants
+    renew_pods: Hosts = ()  # have outdated pods, and the playbook may drain them for that
     prepare_system: Hosts = ()  # lack a command, or run a firewall
     with_options: Hosts = ()  # only run etcd, and have or want optional components
     with_events: Hosts = ()  # their member of the etcd for Events is compared

@@ -44,7 +44,7 @@ def of_host_plan(host: str, plan: HostPlan) -> list[Change]:
     members = {"etcd": plan.etcd, "etcd-events": plan.events}
     steps = {
         "drain": plan.drained_for_restart,
-        "end_pods": plan.replaces_runtime or plan.renumbers,
+        "end_pods": plan.ends_pods,
         "uncordon": plan.cordoned,
     }
     return [

@@ -26,6 +26,7 @@ def missing(planned: HostPlan, left: HostPlan) -> list[str]:
         **{f"{action} {name}": name in still for actions, still in components for name, action in actions.items()},
         "reboot": bool(planned.reboot) and left.boot in ("", planned.boot),
         "finish the reboot": bool(planned.reboot or planned.rebooted) and left.rebooted,
+        **{f"replace the pods that still {reason}": reason in left.outdated_pods for reason in planned.outdated_pods},
         "uncordon the node": uncordons and left.cordoned,
     }
     return [words for words, is_missing in steps.items() if is_missing]

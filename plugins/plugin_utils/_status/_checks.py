@@ -13,6 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import 
     _hosts,
     _nodes,
     _pod_network,
+    _processes,
     _upkeep,
     _workloads,
 )
@@ -80,6 +81,12 @@ CHECKS = (
     Check("backups", "Is there a recent backup, with the keys?", _upkeep.backups, "Run `backup`."),
     Check("drill", "Has the last drill passed, and is it recent?", _upkeep.drill, "Run `drill`."),
     Check("versions", "Do the versions of the inventory run, within the version skew policy?", _upkeep.versions, "Run `upgrade`."),
+    Check(
+        "outdated_pods",
+        "Do all pods use the current container runtime and network settings?",
+        _processes.outdated_pods,
+        "Run `site` with `workers_drain=true`, or `upgrade`.",
+    ),
     Check(
         "host_fitness",
         "Do the hosts have free disk space, the right time, and no pending reboot?",

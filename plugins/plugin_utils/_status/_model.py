@@ -24,6 +24,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair, _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _network_findings, _system_checks, _upgrade
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _finding
@@ -77,6 +78,7 @@ class Host:
         events_percent: size of its database, in percent of the quota.
         policies: the NetworkPolicies of the cluster, on masters.
         addresses: its IPv4 addresses.
+        outdated_pods: why running pods have to be replaced, each reason with its pods.
     """
 
     login: str
@@ -101,6 +103,7 @@ class Host:
     events_percent: float = 0.0
     policies: tuple[str, ...] = ()
     addresses: tuple[str, ...] = ()
+    outdated_pods: Mapping[str, list[str]] = dataclasses.field(default_factory=dict)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -354,6 +357,7 @@ def host(result: Any, *, login: str, wanted: _cluster_topology.Host, plugin: str
         events_percent=_number(events["percent"]) if events else 0.0,
         policies=tuple(_network_findings.policies(observation)),
         addresses=tuple(observation["system"]["addresses"]),
+        outdated_pods=_outdated_pods.of(observation),
     )
 
 

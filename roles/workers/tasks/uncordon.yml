@@ -13,7 +13,7 @@
     # Ignore the status from before the restart of kubelet.
     wait_since: "{{ __workers_restarted }}"
     wait_pods: "{{ workers_drained.daemonset_pods | default([]) }}"
-    wait_pods_since: "{{ __workers_restarted if __workers_reboots else 0 }}"
+    wait_pods_since: "{{ __workers_restarted if __workers_reboots else __workers_pods_ended.ended_at | default(0) }}"
     wait_timeout: "{{ workers_ready_timeout }}"
   # The certificate of this task may change every node, so no worker gets it.
   delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(lookup('quorate.kubernetes.plan', 'survey.masters')) }}"

@@ -66,6 +66,8 @@ class Host(Server):
             "space": dict.fromkeys(("/opt", "/var/lib", "/etc"), FREE),
             "unmanaged_services": [],
         }
+        if "kubelet" in state["components"]:
+            observation["outdated_pods"] = state.get("outdated_pods", {})
         if asked := given.get("network"):
             abilities = {name: state.get("lacks", {}).get(name, "") for name in asked.get("abilities", ())}
             observation["network"] = {"abilities": abilities, "policies": state.get("policies", [])}

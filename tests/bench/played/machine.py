@@ -170,10 +170,19 @@ class Machine:
         return {"outdated": {}}
 
     def host_reset(self, given):
-        changed = bool(self.state["files"]) and not given.get("pods_only")
+        if given.get("pods_only"):
+            return self._end_pods(given)
+        changed = bool(self.state["files"])
         if changed and not given.get(CHECK):
             self.empty()
         return {"changed": changed, "plan": [], "backed_up": [], "foreign": {}}
+
+    def _end_pods(self, given):
+        if given.get(CHECK):
+            return {"changed": True}
+        self.state.pop("outdated_pods", None)
+        self.state["components"]["kubelet"]["unit"].update(active="inactive", process=False)
+        return {"changed": True, "ended_at": time.time(), "observation": {"components": self.state["components"]}}
 
     def timer(self, given):
         name, units = given["name"], "/etc/systemd/system"

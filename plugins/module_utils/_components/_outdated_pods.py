@@ -1,0 +1,73 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: finds out why the pods of a node are outdated, which only new pods cure.
+
+Each reason is read from what runs now, and completes "the pods still ...". It ends by itself when the pods are new, whoever has replaced them.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+from collections.abc import Collection, Iterator, Mapping
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _processes
+
+Found = Iterator[tuple[str, str]]
+"""Reasons, each with NAMESPACE/NAME of a pod, or an empty text if its name is unknown."""
+
+SHIMS = ("containerd-shim", "conmon")
+"""The parents of containers. They outlive the container runtime."""
+
+PACKAGES = ("containerd", "crio", "docker", "runc")
+"""The packages that have a shim or an OCI runtime."""
+
+
+def observe(versions: Mapping[str, str]) -> dict[str, list[str]]:
+    """The section C(outdated_pods) of an observation. C(versions) has the wanted version of each package."""
+    pods: dict[str, set[str]] = {}
+    for reason, pod in (*of_runtime(versions),):
+        pods.setdefault(reason, set()).add(pod)
+    return {reason: sorted(filter(None, pods[reason])) for reason in sorted(pods)}
+
+
+def of_runtime(versions: Mapping[str, str]) -> Found:
+    """A pod keeps its shim, and containerd creates even the later containers of a pod with the OCI runtime of its first one."""
+    installed = _artifacts_observe.record()
+    digests = _files.Digests(_artifacts_observe.DIGESTS).load()
+    for pid in _processes.every():
+        shim = _processes.program(pid)
+        # Those of other products are not in the record.
+        if shim not in installed or not os.path.basename(shim).startswith(SHIMS):
+            continue
+        # A pod may end at any time.
+        with contextlib.suppress(OSError, _host.HostError):
+            reasons = [_other_version(path, versions) for path in (shim, _oci_runtime(pid, installed)) if path in installed]
+            if not any(reasons) and _processes.is_replaced(pid, digests):
+                reasons = [f"use a {os.path.basename(shim)} that was replaced since"]
+            yield from ((reason, _pod(pid)) for reason in reasons if reason)
+
+
+def _other_version(program: str, versions: Mapping[str, str]) -> str:
+    package, version = program.split("/")[-3:-1]
+    wanted = versions.get(package, version)
+    return "" if version == wanted else f"use {package} {version} instead of {wanted}"
+
+
+def _oci_runtime(pid: int, installed: Collection[str]) -> str:
+    """A shim of containerd works in the bundle of its first container, and notes the program there. CRI-O has both in one package."""
+    name = (_files.read_file(f"/proc/{pid}/cwd/runtime", 4096) or b"").decode("utf-8", "replace") or "runc"
+    paths = (os.path.join(folder, name) for folder in _processes.environment(pid).get("PATH", "").split(":"))
+    return next((path for path in paths if path in installed), "")
+
+
+def _pod(pid: int) -> str:
+    """Only containerd names the pod in the bundle that its shim works in."""
+    try:
+        annotations = json.loads(_files.read_file(f"/proc/{pid}/cwd/config.json") or b"")["annotations"]
+        return "/".join(annotations[f"io.kubernetes.cri.sandbox-{part}"] for part in ("namespace", "name"))
+    except (ValueError, KeyError, TypeError):
+        return ""

@@ -1,0 +1,17 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: findings about processes and pods that do not run as the collection has defined them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _outdated_pods
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import NODES, WARNING, Finding, playbook
+
+
+def outdated_pods(facts: Facts) -> Iterator[Finding]:
+    for what, names in _outdated_pods.sentences({name: host.outdated_pods for name, host in facts.hosts.items()}):
+        yield Finding(WARNING, NODES, what, playbook(facts, "site", _outdated_pods.RENEWS), names)

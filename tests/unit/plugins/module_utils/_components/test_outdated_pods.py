@@ -1,0 +1,70 @@
+"""Real processes play the shims: copies of sleep, in the folders that a host has."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import subprocess
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _outdated_pods
+
+SHIM = "containerd-shim-runc-v2"
+VERSIONS = {"containerd": "2.1", "runc": "1.1", "crio": "1.1", "docker": "29.1"}
+POD = {"annotations": {"io.kubernetes.cri.sandbox-namespace": "shop", "io.kubernetes.cri.sandbox-name": "web"}}
+
+
+@pytest.fixture
+def shim(tmp_path, monkeypatch):
+    record, processes = {}, []
+    monkeypatch.setattr(_artifacts_observe, "record", lambda: record)
+    monkeypatch.setattr(_artifacts_observe, "DIGESTS", str(tmp_path / "digests.json"))
+
+    def start(program, *, runtime="", config=POD, ours=True):
+        path, bundle = tmp_path / program, tmp_path / f"bundle{len(processes)}"
+        for folder in (path.parent, bundle):
+            folder.mkdir(parents=True)
+        shutil.copy(shutil.which("sleep"), path)
+        if ours:
+            record.update(dict.fromkeys(map(str, [path, *(tmp_path / one / "runc" for one in ("runc/1.0", "runc/1.1", "docker/29.0"))])))
+        (bundle / "runtime").write_text(str(tmp_path / runtime) if "/" in runtime else runtime)
+        (bundle / "config.json").write_text(json.dumps(config))
+        environment = {"PATH": f"{path.parent}:{tmp_path}/runc/1.0"} if "/" not in runtime else {"PATH": "/usr/bin"}
+        processes.append(subprocess.Popen(["sleep", "600"], executable=path, cwd=bundle, env=environment if SHIM in program else {}))
+        return path
+
+    yield start
+    for process in processes:
+        process.kill()
+        process.wait()
+
+
+@pytest.mark.parametrize(
+    ("program", "options", "expected"),
+    [
+        pytest.param(f"containerd/2.1/{SHIM}", {"runtime": "runc/1.1/runc"}, {}, id="current"),
+        pytest.param(f"containerd/2.1/{SHIM}", {"runtime": "runc/1.0/runc"}, {"use runc 1.0 instead of 1.1": ["shop/web"]}, id="runc"),
+        pytest.param(f"containerd/2.1/{SHIM}", {}, {"use runc 1.0 instead of 1.1": ["shop/web"]}, id="runc of its search path"),
+        pytest.param(f"containerd/2.1/{SHIM}", {"runtime": "nvidia/0.1/runc"}, {}, id="runtime class of the user"),
+        pytest.param(
+            f"containerd/2.0/{SHIM}", {"runtime": "runc/1.1/runc"}, {"use containerd 2.0 instead of 2.1": ["shop/web"]}, id="containerd"
+        ),
+        pytest.param(f"docker/29.0/{SHIM}", {"runtime": "runc", "config": {}}, {"use docker 29.0 instead of 29.1": []}, id="Docker"),
+        pytest.param("crio/1.0/conmon", {"config": []}, {"use crio 1.0 instead of 1.1": []}, id="CRI-O"),
+        pytest.param(f"containerd/2.0/{SHIM}", {"ours": False}, {}, id="shim of another product"),
+        pytest.param("containerd/2.0/containerd", {}, {}, id="no shim"),
+    ],
+)
+def test_reasons(shim, program, options, expected):
+    shim(program, **options)
+    assert _outdated_pods.observe(VERSIONS) == expected
+
+
+@pytest.mark.parametrize(("by", "expected"), [("sleep", {}), ("true", {f"use a {SHIM} that was replaced since": ["shop/web"]})])
+def test_shim_that_was_installed_again_counts_only_with_other_content(shim, by, expected):
+    path = shim(f"containerd/2.1/{SHIM}", runtime="runc/1.1/runc")
+    path.unlink()
+    shutil.copy(shutil.which(by), path)
+    assert _outdated_pods.observe(VERSIONS) == expected
