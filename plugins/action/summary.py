@@ -17,9 +17,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _ga
 
 NOTED = "next_steps"
 
-END = "summarized"
-"""Where the last summary ended in the journal. A playbook of the user may import several of ours."""
-
 BEYOND = "The run has come to its end, but has made changes that the approved plan does not have:"
 AFTER_BEYOND = (
     "They were not undone. Review them. If neither the cluster nor a variable has changed during the run, the stage preview lacks these tasks: "
@@ -73,7 +70,7 @@ class ActionModule(_base.LocalAction):
         topology, is_check = _cluster_topology.find(task_vars), bool(task_vars["ansible_check_mode"])
         # A playbook that has observed no host has missed none.
         hosts = set(topology["in_use"] if topology and _new_hosts.are_known() else ())
-        changes, run = _journal.changes(phase=_journal.APPLY, since=_run_folder.read(END, 0)), _run_plan.view(task_vars)["run"]
+        changes, run = _journal.changes(phase=_journal.APPLY), _run_plan.view(task_vars)["run"]
         left_out = set(run["failed"])
         lost = hosts.intersection([*run["absent"], *_run_plan.lost(task_vars)]) - left_out
         if is_check:
@@ -103,8 +100,6 @@ class ActionModule(_base.LocalAction):
         )
         lines = _summary.lines(summarized)
         self._display.display("\n".join(lines))
-        _run_folder.write(END, _journal.position())
-        _run_folder.path(NOTED).unlink(missing_ok=True)
         if not is_check and (beyond := _gate.beyond_approved()):
             raise _base.Refused("\n".join([BEYOND, *beyond, AFTER_BEYOND]))
         return {"absent": sorted(left_out | lost), "lines": lines}

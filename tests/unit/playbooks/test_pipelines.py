@@ -46,13 +46,6 @@ def artifacts(folder):
     return next(event["event_data"]["artifact_data"] for event in events if event["event"] == "playbook_on_stats")
 
 
-def test_each_playbook_of_one_command_summarizes_its_own_changes(cluster, tmp_path):
-    own = cluster.copy(tmp_path / "cluster")
-    own.variables["workers_kubelet_flags"] = {"v": 3}
-    run = own.playbook("site", "quorate.kubernetes.site").ok()
-    assert re.findall(r"(?m)^(The run has made|No changes)", run.output) == ["The run has made", "No changes"]
-
-
 def test_only_the_approved_plan_is_applied(cluster, tmp_path):
     def apply(name):
         return cluster.job(tmp_path / name, APPLY, cluster_plan_approved=str(tmp_path / name / "plan.json"), **artifacts(tmp_path / "plan"))
