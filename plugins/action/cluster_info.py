@@ -17,4 +17,7 @@ class ActionModule(_api.InfoAction):
     GROUP = _api.NODE_OPERATORS
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        if self._task.args.get("symptoms"):
+            # The dry run of a pod needs the right to create one, which is as good as all rights. And RBAC may be what is broken.
+            self.GROUP = _api.INSTALLER_GROUP
         return _results.with_former_names("cluster_info", super().perform(task_vars))

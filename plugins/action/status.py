@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import by_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import field
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _groups
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
@@ -120,8 +121,19 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
             drill_days=arguments["drill_days"],
             # Playbooks renew a certificate during this time. If half of it is over, none has run.
             certificate_seconds=_pki_plan.renewal_window(arguments["certificate_days"], arguments["renew_before_days"]) / 2,
+            without_election=without_election(_ansible.raw_variables(hostvars, topology["masters"][0])),
         ),
     )
+
+
+def without_election(variables: Mapping[str, Any]) -> tuple[str, ...]:
+    """The components whose leader election the variables of a master turn off. Only a cluster with one master may do that."""
+    switches = (
+        ("kube-controller-manager", field(variables, "masters_controller_manager_flags", "leader-elect")),
+        ("kube-scheduler", field(variables, "masters_scheduler_flags", "leader-elect")),
+        ("kube-scheduler", field(variables, "masters_scheduler_config", "leaderElection", "leaderElect")),
+    )
+    return tuple(name for name, value in switches if str(value).lower() == "false")
 
 
 def _read_variables(hostvars: Mapping[str, Any], name: str) -> dict[str, Any]:

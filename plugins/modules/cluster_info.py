@@ -19,6 +19,16 @@ extends_documentation_fragment:
   - quorate.kubernetes._attributes.action
   - quorate.kubernetes._api
 options:
+  cluster_domain:
+    description:
+      - Internal. The domain of the cluster, for O(symptoms). Without it DNS is not asked.
+    type: str
+    default: ""
+  symptoms:
+    description:
+      - Internal. Whether to look for what keeps applications from running. The client certificate then has the group C(system:masters).
+    type: bool
+    default: false
   gather:
     description:
       - What to read besides the API servers.
@@ -108,6 +118,10 @@ etcd:
   description: The state of etcd, as M(quorate.kubernetes.etcd_info) returns it.
   returned: with O(etcd_endpoints)
   type: dict
+symptoms:
+  description: Internal. For each question to the cluster, what is wrong and what was not read. Empty if no API server is ready.
+  returned: with O(symptoms)
+  type: dict
 unread:
   description: What could not be read, and why.
   returned: success
@@ -119,6 +133,7 @@ executions:
   type: int
 """
 
+import dataclasses
 from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Optional
@@ -127,9 +142,11 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client as _etcd_client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client as _kubernetes_client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state, _drain_apply, _node_plan, _readiness
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _observe, _reader
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_kubernetes_client.API_OPTIONS,
+    "cluster_domain": {"type": "str", "default": ""},
     "etcd_endpoints": {"type": "list", "elements": "str", "default": []},
     "gather": {
         "type": "list",
@@ -138,6 +155,7 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
         "default": ["nodes", "leaders", "risks"],
     },
     "servers": {"type": "dict", "required": True},
+    "symptoms": {"type": "bool", "default": False},
 }
 
 ANSWER_SECONDS = 5.0
@@ -165,6 +183,7 @@ class Cluster:
     def __init__(self, clients: Mapping[str, _kubernetes_client.Client]) -> None:
         self._clients = clients
         self._server: Optional[_kubernetes_client.Client] = None
+        self.nodes: list[dict[str, Any]] = []
         self.unread: list[str] = []
 
     def servers(self) -> dict[str, dict[str, str]]:
@@ -189,7 +208,8 @@ class Cluster:
         return readers[what](self._server)
 
     def _nodes(self, server: _kubernetes_client.Client) -> dict[str, Any]:
-        return {"nodes": _node_plan.summaries(self._collection(server, _kubernetes_client.NODES.path()))}
+        self.nodes = self._collection(server, _kubernetes_client.NODES.path())
+        return {"nodes": _node_plan.summaries(self.nodes)}
 
     def _leaders(self, server: _kubernetes_client.Client) -> dict[str, Any]:
         leases = {}
@@ -272,6 +292,11 @@ def run(parameters: Mapping[str, Any]) -> dict[str, Any]:
         result.update(cluster.read(what))
     if parameters["etcd_endpoints"]:
         result["etcd"] = _etcd_client.state(_etcd_client.Connection.of_member(parameters["etcd_endpoints"]))
+    if parameters["symptoms"]:
+        ready = {name: url for name, url in parameters["servers"].items() if not result["servers"][name]["cause"]}
+        source = _reader.Source(ready, context=context)
+        answers = _observe.answers(source, domain=parameters["cluster_domain"], nodes=cluster.nodes) if ready else {}
+        result["symptoms"] = {question: dataclasses.asdict(answer) for question, answer in answers.items()}
     return {**result, "unread": cluster.unread}
 
 

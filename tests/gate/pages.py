@@ -5,6 +5,7 @@
 - docs/reference/ports.md and files.md: the tables of ports, metrics and units, from the component table.
 - docs/reference/modules.md: the tables of modules, from their documentation.
 - docs/howto/large-clusters.md: the table of settings by size.
+- docs/howto/health.md: the table of the checks of the playbook status.
 - docs/security.md: the table of CIS checks, from tests/cluster/cis.py.
 """
 
@@ -208,6 +209,18 @@ def with_modules(text: str, modules: Iterable[Mapping[str, Any]]) -> str:
     return text
 
 
+STATUS_CHECKS = "| Check | Question | Remedy |"
+HEALTH = ROOT / "docs/howto/health.md"
+
+
+def with_status_checks(text: str) -> str:
+    """Update the table of the checks of the playbook status. Their file is parsed, because it imports ansible_collections."""
+    source = ast.parse((ROOT / "plugins/plugin_utils/_status/_checks.py").read_text(encoding="utf-8"))
+    entries = [node.args for node in ast.walk(source) if isinstance(node, ast.Call) and getattr(node.func, "id", "") == "Check"]
+    cells = [map(ast.literal_eval, (name, question, remedy)) for name, question, _verdict, remedy in entries]
+    return with_table(text, STATUS_CHECKS, (f"| `{name}` | {question} | {remedy} |" for name, question, remedy in cells))
+
+
 def versions() -> str:
     """The page of default versions and download URLs."""
     releases = {line: _component_table.versions(line) for line in reversed(_component_table.KUBERNETES)}
@@ -258,6 +271,7 @@ def generated() -> dict[Path, str]:
     modules = [document(path, "DOCUMENTATION") for path in sorted(ROOT.glob("plugins/modules/[a-z]*.py"))]
     return {
         **{role / "README.md": rendered(role) for role in roles},
+        HEALTH: with_status_checks(HEALTH.read_text(encoding="utf-8")),
         REFERENCE / "variables.md": all_variables(roles),
         REFERENCE / "versions.md": versions(),
         REFERENCE / "ports.md": with_ports((REFERENCE / "ports.md").read_text(encoding="utf-8")),

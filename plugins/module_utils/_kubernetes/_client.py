@@ -184,7 +184,14 @@ class Client:
     """Client of one API server. It reuses one connection, and opens a new one if that fails."""
 
     def __init__(
-        self, server: str, *, context: Optional[ssl.SSLContext], timeout: float = 15.0, patience: float = 15.0, token: str = ""
+        self,
+        server: str,
+        *,
+        context: Optional[ssl.SSLContext],
+        timeout: float = 15.0,
+        patience: float = 15.0,
+        token: str = "",
+        headers: Optional[Mapping[str, str]] = None,
     ) -> None:
         """Prepare a client. It connects with the first request.
 
@@ -194,12 +201,13 @@ class Client:
             timeout: seconds that one request may take.
             patience: seconds during which a request is retried if the server is unavailable or overloaded.
             token: a bearer token, for a context without a client certificate.
+            headers: further headers for each request.
         """
         self.server = server.rstrip("/")
         self._context = context
         self._timeout = timeout
         self._patience = patience
-        self._authorization = {"Authorization": f"Bearer {token}"} if token else {}
+        self._headers = {**(headers or {}), **({"Authorization": f"Bearer {token}"} if token else {})}
         self.warnings: list[str] = []
         """Warnings of the API server, for example about deprecated API versions."""
         self._connection: Optional[http.client.HTTPConnection] = None
@@ -358,7 +366,7 @@ class Client:
             self.close()
             connection = self._connect()
             connection.timeout = seconds + self._timeout
-            connection.request("GET", target, headers={"User-Agent": "quorate.kubernetes", **self._authorization})
+            connection.request("GET", target, headers={"User-Agent": "quorate.kubernetes", **self._headers})
             with connection.getresponse() as response:
                 if response.status != 200:
                     raise self._error(f"GET {self.server}{path}", response.status, response.read().decode("utf-8", "replace"))
@@ -382,7 +390,7 @@ class Client:
         fresh = self._connection is None
         try:
             connection = self._connection or self._connect()
-            connection.request(method, target, content, {**headers, **self._authorization})
+            connection.request(method, target, content, {**headers, **self._headers})
             response = connection.getresponse()
             self._note_warnings(response.headers.get_all("Warning") or [])
             return response.status, response.read().decode("utf-8", "replace")

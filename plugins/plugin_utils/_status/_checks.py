@@ -9,11 +9,13 @@ import dataclasses
 from collections.abc import Callable, Iterable
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
+    _admission,
     _control_plane,
     _hosts,
     _nodes,
     _pod_network,
     _processes,
+    _symptoms,
     _upkeep,
     _workloads,
 )
@@ -57,8 +59,22 @@ CHECKS = (
         _control_plane.virtual_address,
         "Read the journal of `api-virtual-address`.",
     ),
+    Check(
+        "webhooks",
+        "Can the API servers call each webhook for admission and conversion?",
+        _admission.webhooks,
+        "Start its pods, renew its certificate, or delete a configuration that was left behind.",
+    ),
+    Check(
+        "leaders",
+        "Do the leaders of the controller managers and the scheduler renew their Leases?",
+        _control_plane.leaders,
+        "Read the journal of the component, and restart it.",
+    ),
+    Check(
+        "pod_creation", "Would each API server create a pod?", _admission.pod_creation, "Correct the webhook or the policy that refuses it."
+    ),
     Check("nodes_ready", "Is each node registered and Ready?", _nodes.ready, "Describe the node, or read the state of kubelet."),
-    Check("nodes_schedulable", "Do the nodes take new pods?", _nodes.schedulable, "Uncordon the node, or repair what has tainted it."),
     Check(
         "pools",
         "Can machines join the pools, and do their agents work?",
@@ -68,8 +84,42 @@ CHECKS = (
     Check("pod_network", "Do the pods of all nodes reach each other?", _pod_network.reach, "Open the firewall, then run `smoke_test`."),
     Check("network_policies", "Are the NetworkPolicies enforced?", _pod_network.policies, "Set `cluster_network_policy: enforce`."),
     Check(
+        "node_conditions",
+        "Are the nodes free of pressure and of other bad conditions?",
+        _nodes.conditions,
+        "Free disk space or memory, or repair what the condition names.",
+    ),
+    Check(
+        "nodes_schedulable",
+        "Do the nodes take new pods?",
+        _nodes.schedulable,
+        "Uncordon the node, or remove the taint. Put a taint that is meant into `node_taints`.",
+    ),
+    Check(
+        "sandboxes",
+        "Do pods get their sandbox and address?",
+        _workloads.sandboxes,
+        "Repair the CNI or the container runtime, as the Events of the pod say.",
+    ),
+    Check("scheduling", "Does the scheduler work, and find room for pods?", _workloads.scheduling, "Add nodes, or restart the scheduler."),
+    Check(
         "addons", "Are the Deployments and DaemonSets of `kube-system` ready?", _workloads.addons, "Describe the workload, or run `site`."
     ),
+    Check("dns", "Does each CoreDNS pod answer, and know the newest Service?", _workloads.dns, "Read its log, and restart it."),
+    Check(
+        "aggregated_apis",
+        "Does each aggregated API answer?",
+        _control_plane.aggregated_apis,
+        "Start its pods, or delete an APIService that was left behind.",
+    ),
+    Check(
+        "controllers",
+        "Can Deployments, StatefulSets and DaemonSets create their pods?",
+        _workloads.controllers,
+        "Raise the quota, or correct what is refused.",
+    ),
+    Check("terminating", "Do deleted objects go away?", _workloads.terminating, "Repair the controller of the finalizer, or the kubelet."),
+    Check("answers", "Has the API answered all of these questions?", _symptoms.failures, "Look at the health of the API servers."),
     Check(
         "certificates",
         "Are the certificates of the hosts valid, and renewed in time?",

@@ -8,7 +8,10 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _maintenance_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _symptoms
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
     API,
@@ -120,3 +123,26 @@ def virtual_address(facts: Facts) -> Iterator[Finding]:
     if len(holders) > 1 or (not holders and len(running) == len(masters)):
         what = f"the virtual address {address} is on {show_hosts(holders) if holders else 'no master'}"
         yield Finding(BROKEN, API, what, ssh(facts, holders or running, "journalctl --unit=api-virtual-address --lines=50"), holders)
+
+
+def leaders(facts: Facts) -> Iterator[Finding]:
+    """A process that runs may still do nothing, for example if it hangs or cannot write its Lease."""
+    masters = facts.topology["masters"]
+    for one in _symptoms.of(facts, _symptoms_model.LEADERS):
+        what = f"{one.subject} has no working leader: {one.cause}"
+        if one.subject == _symptoms_model.CLOUD_CONTROLLER:
+            if facts.topology["has_cloud_provider"]:
+                yield Finding(BROKEN, API, what, _symptoms.kubectl(one), since=one.since)
+        elif one.subject in _cluster_state.CONTROLLERS and one.subject not in facts.settings.without_election:
+            # Those that were not observed may run. Those that do not run have been reported.
+            running = [name for name in masters if name not in facts.hosts or facts.hosts[name].units.get(one.subject) == "active"]
+            if running:
+                host = one.node if one.node in running else min(running, key=lambda name: (name not in facts.hosts, name))
+                yield Finding(BROKEN, API, what, ssh(facts, [host], f"journalctl --unit={one.subject} --lines=50"), since=one.since)
+
+
+def aggregated_apis(facts: Facts) -> Iterator[Finding]:
+    for group in _symptoms.groups(_symptoms.of(facts, _symptoms_model.AGGREGATED_APIS)):
+        first = group[0]
+        what = f"the aggregated API {_symptoms.subjects(group)} does not answer, so no namespace can be deleted: {first.cause}"
+        yield Finding(_symptoms.state_of(first), API, what, _symptoms.kubectl(first), since=first.since)

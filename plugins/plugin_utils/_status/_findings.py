@@ -8,10 +8,12 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterable
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _symptoms
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._checks import CHECKS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
     ADDONS,
+    ADMISSION,
     API,
     BROKEN,
     CATEGORIES,
@@ -22,6 +24,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
     NODES,
     UNKNOWN,
     WARNING,
+    WORKLOADS,
     Finding,
     playbook,
 )
@@ -50,9 +53,10 @@ def categories(facts: Facts, found: Iterable[Finding]) -> dict[str, str]:
     if facts.is_locked_out:
         states[API] = UNKNOWN
     if not facts.api.complete:
-        states.update(dict.fromkeys((NODES, DNS, ADDONS), UNKNOWN))
+        states.update(dict.fromkeys((NODES, DNS, ADDONS, ADMISSION, WORKLOADS), UNKNOWN))
     elif all(category_of(addon.name) == DNS for addon in facts.api.addons):
         del states[ADDONS]
+    states.update({category: UNKNOWN for category, _what in _symptoms.unchecked(facts)})
     if not facts.topology["api"]["balanced"]:
         del states[LOAD_BALANCERS]
     if not facts.settings.coredns:

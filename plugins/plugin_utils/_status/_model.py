@@ -21,6 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._pla
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation, Unit
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools_model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network
@@ -36,11 +37,13 @@ KEYS = {
 """Files with keys that have to be the same on all masters."""
 
 LARGEST_NUMBER = 2.0**63
+LATEST_TIME = 2.0**33
 
 WORKLOADS = ("Deployment", "DaemonSet")
 
 _OWNER = re.compile(r"/etc/(?:kubernetes/)?(?P<component>[a-z][a-z-]*)/")
 _UNUSUAL = re.compile(r"^[^A-Za-z0-9]+|[^A-Za-z0-9._-]")
+_UNUSUAL_IN_KEY = re.compile(r"^[^A-Za-z0-9]+|[^A-Za-z0-9./_-]")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -161,6 +164,7 @@ class Node:
     waits_for_cloud: bool = False
     pool: str = ""
     problem: str = ""  # as the agent of a pool reports it
+    taints: tuple[str, ...] = ()  # keys of those that keep pods away
 
 
 @dataclasses.dataclass(frozen=True)
@@ -182,6 +186,7 @@ class Api:
         nodes: the nodes, by their name in the inventory if they have one.
         addons: the workloads of the namespace kube-system.
         unread: what could not be read, and why.
+        symptoms: the answer to each question to the cluster. Nodes have their names of the inventory.
     """
 
     problem: str = ""
@@ -189,6 +194,7 @@ class Api:
     nodes: Mapping[str, Node] = dataclasses.field(default_factory=dict)
     addons: tuple[Addon, ...] = ()
     unread: tuple[str, ...] = ()
+    symptoms: Mapping[str, _symptoms_model.Answer] = dataclasses.field(default_factory=dict)
 
     @property
     def answers(self) -> bool:
@@ -220,6 +226,7 @@ class Settings:
         backup_days: days after which the last snapshot is too old.
         drill_days: days after which the last passed drill is too old; 0 for never.
         certificate_seconds: time before the expiry of a certificate at which it should have been renewed.
+        without_election: the components whose leader election is turned off.
     """
 
     inventory: str = "-i inventory"
@@ -227,6 +234,7 @@ class Settings:
     backup_days: int = 7
     drill_days: int = 30
     certificate_seconds: float = 30 * 86400.0
+    without_election: tuple[str, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -384,11 +392,38 @@ def api(result: Any, *, hosts: Mapping[str, str]) -> Api:
     result = _mapping(result)
     if not isinstance(result.get("servers"), Mapping):
         return Api(problem=text(result.get("msg")) or "no master is reachable")
+    servers = {name_of(name): _server(_mapping(one)) for name, one in result["servers"].items()}
+    asked = _symptoms_model.QUESTIONS if any(not server.cause for server in servers.values()) else ()
     return Api(
-        servers={name_of(name): _server(_mapping(one)) for name, one in result["servers"].items()},
+        servers=servers,
+        symptoms={question: _answer(_mapping(result.get("symptoms")).get(question), hosts=hosts) for question in asked},
         nodes={hosts.get(name, name): _node(one) for one in _entries(result.get("nodes")) if (name := name_of(one.get("name")))},
         addons=tuple(_addon(one) for one in _entries(result.get("addons"))),
         unread=tuple(map(text, result["unread"])) if isinstance(result.get("unread"), list) else (),
+    )
+
+
+def _answer(entry: Any, *, hosts: Mapping[str, str]) -> _symptoms_model.Answer:
+    if not isinstance(entry, Mapping):
+        return _symptoms_model.Answer(failure="the master returned no answer")
+    return _symptoms_model.Answer(
+        symptoms=tuple(_symptom(one, hosts=hosts) for one in _entries(entry.get("symptoms"))),
+        failure=text(entry.get("failure")),
+        limits=tuple(map(text, entry["limits"])) if isinstance(entry.get("limits"), (list, tuple)) else (),
+    )
+
+
+def _symptom(entry: Mapping[str, Any], *, hosts: Mapping[str, str]) -> _symptoms_model.Symptom:
+    kind, namespace, name, node = (name_of(entry[key]) if entry.get(key) else "" for key in ("kind", "namespace", "name", "node"))
+    return _symptoms_model.Symptom(
+        subject=text(entry.get("subject")),
+        cause=text(entry.get("cause")),
+        is_serious=entry.get("is_serious") is True,
+        kind=kind,
+        namespace=namespace,
+        name=name,
+        node=hosts.get(node, node),
+        since=since if (since := _number(entry.get("since"))) < LATEST_TIME else 0.0,
     )
 
 
@@ -412,6 +447,11 @@ def _node(entry: Mapping[str, Any]) -> Node:
         waits_for_cloud=_cloud_plan.is_tainted(_entries(entry.get("taints"))),
         pool=text(_mapping(entry.get("labels")).get(_pools_model.POOL)),
         problem=text(_mapping(entry.get("annotations")).get(_pools_model.PROBLEM)),
+        taints=tuple(
+            _UNUSUAL_IN_KEY.sub("", text(one.get("key")))
+            for one in _entries(entry.get("taints"))
+            if one.get("effect") != "PreferNoSchedule"
+        ),
     )
 
 

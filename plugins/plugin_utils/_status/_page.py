@@ -78,6 +78,8 @@ def _main(report: Mapping[str, Any]) -> Iterator[Html]:
         yield tag("ul", *(_finding(report, one) for one in report["findings"]))
     if healthy := _report.healthy_categories(report):
         yield tag("p", tag("span", _report.SYMBOLS[HEALTHY], class_=HEALTHY), f" {healthy}")
+    if unknown := _report.not_checked(report):
+        yield tag("p", f"? {unknown}", class_="unknown")
     yield tag("h2", "Hosts")
     yield tag("div", _picture.picture(report, width=PHONE), class_="phone")
     yield tag("div", _picture.picture(report, width=SCREEN), class_="screen")

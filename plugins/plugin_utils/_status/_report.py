@@ -12,9 +12,9 @@ import datetime
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _findings, _terms, _upkeep
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _findings, _symptoms, _terms, _upkeep
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts, time_of
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import BROKEN, DAY, HEALTHY, WARNING, Finding
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import BROKEN, DAY, HEALTHY, UNKNOWN, WARNING, Finding
 
 FORMAT = 1
 """Version of the structure. It changes only if a key is changed or removed."""
@@ -47,6 +47,7 @@ def data(facts: Facts) -> dict[str, Any]:
         "versions": sorted({server.version for server in facts.api.servers.values() if server.version}),
         "categories": _findings.categories(facts, found),
         "findings": [_finding(one) for one in found],
+        "unchecked": [{"category": category, "what": what} for category, what in _symptoms.unchecked(facts)],
         "hosts": _hosts(facts, found),
         "etcd": _etcd(facts),
         "next_certificate": {"expires": _time(soonest[0]), "host": soonest[1], "component": soonest[2]} if soonest else None,
@@ -159,6 +160,14 @@ def healthy_categories(report: Mapping[str, Any]) -> str:
     return ", ".join(label(category) for category, state in report["categories"].items() if state == HEALTHY)
 
 
+def not_checked(report: Mapping[str, Any]) -> str:
+    """What the report says nothing about; empty if everything was checked."""
+    partly = {one["category"] for one in report["unchecked"]}
+    wholly = ", ".join(label(category) for category, state in report["categories"].items() if state == UNKNOWN and category not in partly)
+    parts = [*filter(None, [wholly]), *(one["what"] for one in report["unchecked"])]
+    return f"not checked: {'; '.join(parts)}" if parts else ""
+
+
 def lines(report: Mapping[str, Any]) -> list[tuple[str, str]]:
     """The report for a terminal. Each line has the state that decides its colour."""
     found: Sequence[Mapping[str, Any]] = report["findings"]
@@ -173,4 +182,6 @@ def lines(report: Mapping[str, Any]) -> list[tuple[str, str]]:
         shown.append((rest[0]["state"], f"{SYMBOLS[rest[0]['state']]} and {len(rest)} more, which status.html and status.json have"))
     if healthy := healthy_categories(report):
         shown.append((HEALTHY, f"{SYMBOLS[HEALTHY]} {healthy}"))
+    if unknown := not_checked(report):
+        shown.append((UNKNOWN, f"? {unknown}"))
     return [*shown, ("", f"  Last passed drill: {last_drill(report)}")]

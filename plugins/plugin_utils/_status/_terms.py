@@ -15,9 +15,26 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model 
 HEALTHY, WARNING, BROKEN, UNKNOWN = "healthy", "warning", "broken", "unknown"
 
 API, ETCD, NODES, NETWORK, DNS, ADDONS = "api", "etcd", "nodes", "network", "dns", "addons"
+ADMISSION, WORKLOADS = "admission", "workloads"
 LOAD_BALANCERS, CERTIFICATES, KEYS, BACKUPS = "load_balancers", "certificates", "keys", "backups"
 VERSIONS, HOSTS, INVENTORY = "versions", "hosts", "inventory"
-CATEGORIES = (API, ETCD, NODES, NETWORK, DNS, ADDONS, LOAD_BALANCERS, CERTIFICATES, KEYS, BACKUPS, VERSIONS, HOSTS, INVENTORY)
+CATEGORIES = (
+    API,
+    ETCD,
+    NODES,
+    NETWORK,
+    DNS,
+    ADDONS,
+    ADMISSION,
+    WORKLOADS,
+    LOAD_BALANCERS,
+    CERTIFICATES,
+    KEYS,
+    BACKUPS,
+    VERSIONS,
+    HOSTS,
+    INVENTORY,
+)
 
 DAY = 86400.0
 

@@ -1,17 +1,27 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: checks of the add-ons."""
+"""Private to quorate.kubernetes: checks of the add-ons, of DNS, and of whether the pods of applications start and end."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _symptoms
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
     ADDONS,
+    ADMISSION,
+    API,
     BROKEN,
     DNS,
+    NETWORK,
+    NODES,
+    WARNING,
+    WORKLOADS,
     Finding,
     playbook,
 )
@@ -28,3 +38,67 @@ def addons(facts: Facts) -> Iterator[Finding]:
 
 def category_of(addon: str) -> str:
     return DNS if addon == "coredns" else ADDONS
+
+
+def _on_sound_nodes(facts: Facts, question: str) -> list[Symptom]:
+    """The symptoms that no broken node explains."""
+    reported = facts.reported(NODES, NETWORK)
+    return [one for one in _symptoms.of(facts, question) if one.node not in reported]
+
+
+def dns(facts: Facts) -> Iterator[Finding]:
+    if not facts.settings.coredns:
+        return
+    # The queries come from a master. They say nothing if its network is broken, and little if a CNI of the user may forbid them.
+    is_cut_off = bool(facts.reported(NETWORK).intersection(facts.topology["masters"]))
+    is_guarded = facts.topology["network"]["is_own"]
+    for group in _symptoms.groups(_on_sound_nodes(facts, _symptoms_model.DNS)):
+        first, nodes = group[0], _symptoms.nodes_of(group)
+        if first.kind != "pod":
+            if DNS not in facts.broken:
+                yield Finding(
+                    BROKEN, DNS, f"{first.subject} {first.cause}", _symptoms.kubectl(first) if first.kind else playbook(facts, "site")
+                )
+            continue
+        what = f"CoreDNS on {show_hosts(nodes)} {first.cause}"
+        if not first.cause.startswith(_symptoms_model.SILENT):
+            yield Finding(BROKEN, DNS, what, f"kubectl --namespace=kube-system logs --tail=20 {first.name}", since=first.since)
+        elif not is_cut_off:
+            yield Finding(
+                WARNING if is_guarded else _symptoms.state_of(first), DNS, f"{what}, asked from a master", playbook(facts, "smoke_test")
+            )
+
+
+def _findings(symptoms: Iterable[Symptom], words: str) -> Iterator[Finding]:
+    for group in _symptoms.groups(symptoms):
+        first, nodes = group[0], _symptoms.nodes_of(group)
+        what = f"{words.format(subjects=_symptoms.subjects(group), nodes=show_hosts(nodes))}: {first.cause}"
+        yield Finding(_symptoms.state_of(first), WORKLOADS, what, _symptoms.kubectl(first), nodes, since=first.since)
+
+
+def controllers(facts: Facts) -> Iterator[Finding]:
+    symptoms = _symptoms.of(facts, _symptoms_model.CONTROLLERS)
+    if API in facts.broken:
+        symptoms = [one for one in symptoms if not one.is_serious]
+    if ADMISSION in facts.broken:
+        symptoms = [one for one in symptoms if "webhook" not in one.cause and "AdmissionPolicy" not in one.cause]
+    return _findings(symptoms, "no pods are created for {subjects}")
+
+
+def scheduling(facts: Facts) -> Iterator[Finding]:
+    symptoms = [one for one in _symptoms.of(facts, _symptoms_model.SCHEDULING) if (API if one.is_serious else NODES) not in facts.broken]
+    return _findings(symptoms, "no node is found for the pod {subjects}")
+
+
+def sandboxes(facts: Facts) -> Iterator[Finding]:
+    return _findings(_on_sound_nodes(facts, _symptoms_model.SANDBOXES), "pods get no sandbox on {nodes}, such as {subjects}")
+
+
+def terminating(facts: Facts) -> Iterator[Finding]:
+    # Each finalizer is a cause of its own, also if its name has a digit.
+    for group in _symptoms.groups(_on_sound_nodes(facts, _symptoms_model.TERMINATING), lambda one: (one.kind, one.cause)):
+        first = group[0]
+        what = f"{_symptoms.subjects(group)} {'hangs' if len(group) == 1 else 'hang'} in Terminating: {first.cause}"
+        # describe hides the finalizers of most kinds, and shows who uses a claim.
+        command = _symptoms.kubectl(first, "describe" if first.node or first.kind == "persistentvolumeclaim" else "get --output=yaml")
+        yield Finding(WARNING, WORKLOADS, what, command, _symptoms.nodes_of(group), since=first.since)

@@ -15,10 +15,12 @@
   quorate.kubernetes.cluster_info:
     servers: "{{ cluster_topology.api.servers }}"
     gather: [nodes, addons]
+    symptoms: true
+    cluster_domain: "{{ cluster_topology.domain if addons_coredns | default(true) | bool else '' }}"
     etcd_endpoints: "{{ __status_endpoints if __status_master in cluster_topology.etcd else [] }}"
     pki_directory: "{{ status_pki_directory }}"
     pki_passphrase: "{{ status_pki_passphrase }}"
-  # The certificate of this task may change every node, so no worker gets it.
+  # The certificate of this task has all rights, so no worker gets it.
   delegate_to: "{{ __status_master | default(inventory_hostname, true) }}"
   # One answer for the cluster.
   run_once: true

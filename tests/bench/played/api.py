@@ -12,6 +12,7 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model as _etcd_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _api_servers, _node_plan, _object_record
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _objects
 from tests import snapshots
 from tests.bench.played.etcd import EVENTS, OBJECTS, Member, Store
@@ -222,6 +223,8 @@ class Server(Member):
         }
         if "nodes" in given.get("gather", ["nodes"]):
             result["nodes"] = _node_plan.summaries(self.nodes().values() if leader else ())
+        if given.get("symptoms"):
+            result["symptoms"] = {question: {} for question in _symptoms_model.QUESTIONS if leader}
         if given.get("etcd_endpoints"):
             result["etcd"] = self.etcd_info({"endpoints": given["etcd_endpoints"], "required": False})
         return result

@@ -14,6 +14,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import QUESTIONS
 from tests import observations
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -61,6 +62,7 @@ def cluster(*unhealthy: str) -> dict[str, Any]:
         "nodes": [{"name": name, "ready": True} for name in (*MASTERS, *WORKERS)],
         "addons": [{"kind": "Deployment", "name": "coredns", "reason": ""}],
         "etcd": {"reachable": True, "members": members, "quorum": {"spare": 1 - len(unhealthy)}},
+        "symptoms": {question: {} for question in QUESTIONS},
         "unread": [],
     }
 

@@ -36,7 +36,8 @@ def topology(workers: int = 3, *, external: bool = False, **changes: Any) -> dic
     names = [f"w{number}" for number in range(1, workers + 1)]
     kinds |= {name: ["node", "worker", "containerd"] for name in names}
     hosts = {
-        name: {"kinds": kinds[name], "zone": "abc"[number % 3], "requirements": {"clock_skew": 5.0}} for number, name in enumerate(kinds)
+        name: {"kinds": kinds[name], "zone": "abc"[number % 3], "taints": [], "requirements": {"clock_skew": 5.0}}
+        for number, name in enumerate(kinds)
     }
     return {
         "name": "production",
@@ -48,6 +49,7 @@ def topology(workers: int = 3, *, external: bool = False, **changes: Any) -> dic
         "etcd": [*members],
         "etcd_replaced": {},
         "pools": {},
+        "has_cloud_provider": False,
         "masters": [*MASTERS],
         "workers": names,
         "nodes": [*MASTERS, *names],

@@ -288,7 +288,7 @@ def test_no_command_connects_to_a_host_that_is_not_in_the_inventory() -> None:
 def test_what_could_not_be_checked_is_not_healthy() -> None:
     unreachable = facts(api={"servers": NO_ANSWER, "nodes": {}, "addons": ()})
     states = _findings.categories(unreachable, _findings.findings(unreachable))
-    assert {name for name, state in states.items() if state == "unknown"} == {"nodes", "dns", "addons"}
+    assert {name for name, state in states.items() if state == "unknown"} == {"nodes", "dns", "addons", "admission", "workloads"}
     assert states["api"] == "broken"
     lost = facts(hosts={"m3": UNREACHABLE}, members={"m3": {"healthy": False}}, nodes={"m3": NOT_READY})
     states = _findings.categories(lost, _findings.findings(lost))

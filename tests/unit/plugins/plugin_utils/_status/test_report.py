@@ -28,7 +28,7 @@ def text(**changes: Any) -> list[str]:
 def test_healthy_cluster_needs_three_lines() -> None:
     assert text(drill=Drill(NOW - DAY, "20270114T000000Z.db", NOW - DAY)) == [
         "HEALTHY  production  1.37.1  3 masters, 3 workers",
-        "√ API, etcd, nodes, network, DNS, load balancers, certificates, keys, backups, versions, hosts, inventory",
+        "√ API, etcd, nodes, network, DNS, admission, workloads, load balancers, certificates, keys, backups, versions, hosts, inventory",
         "  Last passed drill: 2027-01-14 08:00 UTC, with 20270114T000000Z.db",
     ]
 
@@ -57,7 +57,7 @@ def test_problems_come_with_commands() -> None:
         "                try: ssh root@m3 systemctl --failed",
         "‼ certificates  w4: the certificate of kubelet expires in 21 days",
         "                try: ansible-playbook -i inventory quorate.kubernetes.renew_certificates",
-        "√ network, DNS, load balancers, keys, backups, versions, hosts, inventory",
+        "√ network, DNS, admission, workloads, load balancers, keys, backups, versions, hosts, inventory",
         "  Last passed drill: none is known; the playbook drill tests the latest backup",
     ]
 

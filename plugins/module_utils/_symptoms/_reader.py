@@ -1,0 +1,155 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: reads lists of the API with a bounded number of requests, and notes what it leaves out."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import itertools
+import ssl
+import threading
+import time
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, Optional, TypeVar
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Thing, field
+
+ANSWER_SECONDS = 15.0
+TOTAL_SECONDS = 90.0
+"""After this time no further list is read."""
+MOST_PAGES = 5
+METADATA_ONLY = {"Accept": "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"}
+
+Entry = TypeVar("Entry")
+
+
+@dataclasses.dataclass(frozen=True)
+class Listing:
+    """A list of objects of all namespaces.
+
+    Attributes:
+        prefix: path of the group and version.
+        plural: name of the collection.
+        fields: a field selector.
+        labels: a label selector.
+        metadata_only: whether the API server leaves out everything else.
+        page: objects in one request.
+    """
+
+    prefix: str
+    plural: str
+    fields: str = ""
+    labels: str = ""
+    metadata_only: bool = False
+    page: int = 1000
+
+    def path(self, *, name: str = "", namespace: str = "") -> _client.ApiPath:
+        return _client.Resource(self.prefix, self.plural, namespaced=True).path(name=name, namespace=namespace)
+
+
+SERVICES = Listing("/api/v1", "services")
+DEPLOYMENTS = Listing("/apis/apps/v1", "deployments", page=500)
+STATEFUL_SETS = Listing("/apis/apps/v1", "statefulsets", page=500)
+DAEMON_SETS = Listing("/apis/apps/v1", "daemonsets", page=500)
+DEFINITIONS = Listing("/apis/apiextensions.k8s.io/v1", "customresourcedefinitions", page=100)
+
+
+def endpoint_slices(services: Iterable[str]) -> Listing:
+    """The EndpointSlices of the Services with these names."""
+    return Listing("/apis/discovery.k8s.io/v1", "endpointslices", labels=f"kubernetes.io/service-name in ({','.join(sorted(services))})")
+
+
+def events(reason: str) -> Listing:
+    """The API server reads all Events to find these. So ask only if something else looks wrong."""
+    return Listing("/api/v1", "events", fields=f"reason={reason}")
+
+
+class Source:
+    """The ready API servers of a cluster. All questions share it, also from several threads, so each list is read once."""
+
+    def __init__(self, servers: Mapping[str, str], *, context: ssl.SSLContext) -> None:
+        self.servers = servers
+        self._context = context
+        self._end = time.monotonic() + TOTAL_SECONDS
+        self._lists: dict[Listing, tuple[list[Thing], bool]] = {}
+        self._locks: dict[Listing, threading.Lock] = {}
+
+    def connect(
+        self, server: str = "", *, headers: Optional[Mapping[str, str]] = None, timeout: float = ANSWER_SECONDS
+    ) -> contextlib.closing[_client.Client]:
+        """A client for the API server of a master, or for the first one."""
+        url = self.servers[server or next(iter(self.servers))]
+        return contextlib.closing(_client.Client(url, context=self._context, timeout=timeout, patience=2, headers=headers))
+
+    def objects(self, listing: Listing, *, fresh: bool) -> tuple[list[Thing], bool]:
+        """The first objects of a list, and whether these are all."""
+        with self._locks.setdefault(listing, threading.Lock()):
+            if fresh or listing not in self._lists:
+                self._lists[listing] = self._read(listing)
+            return self._lists[listing]
+
+    def _read(self, listing: Listing) -> tuple[list[Thing], bool]:
+        query = {key: value for key, value in (("fieldSelector", listing.fields), ("labelSelector", listing.labels)) if value}
+        found: list[Thing] = []
+        with self.connect(headers=METADATA_ONLY if listing.metadata_only else None) as client:
+            pages = _client.pages(client, listing.path(), size=listing.page, query=query)
+            for _number in range(MOST_PAGES):
+                if time.monotonic() > self._end:
+                    raise _client.KubernetesError(
+                        f"the API server is so slow that {TOTAL_SECONDS:g} s were over before the {listing.plural}"
+                    )
+                page = next(pages)
+                found += map(_trimmed, page.get("items") or [])
+                if not field(page, "metadata", "continue"):
+                    return found, True
+        return found, False
+
+
+def _trimmed(thing: dict[str, Any]) -> Thing:
+    """An object without its largest parts, which no question needs."""
+    for key in ("managedFields", "annotations"):
+        thing["metadata"].pop(key, None)
+    for version in field(thing, "spec", "versions") or []:
+        version.pop("schema", None)
+    return thing
+
+
+@dataclasses.dataclass
+class Look:
+    """One look at the cluster for one question.
+
+    Attributes:
+        source: the API servers.
+        now: the time, in seconds since the epoch.
+        domain: the domain of the cluster; empty if DNS is not asked.
+        nodes: all Nodes.
+        fresh: whether lists are read again.
+        limits: what was left out, a phrase each.
+    """
+
+    source: Source
+    now: float
+    domain: str
+    nodes: Sequence[Thing]
+    fresh: bool = False
+    limits: list[str] = dataclasses.field(default_factory=list)
+
+    def objects(self, listing: Listing) -> list[Thing]:
+        found, is_complete = self.source.objects(listing, fresh=self.fresh)
+        if not is_complete:
+            self.limits.append(f"the {listing.plural} after the first {len(found)}")
+        return found
+
+    def get(self, listing: Listing, *, name: str, namespace: str) -> Optional[Thing]:
+        with self.source.connect() as client:
+            return client.get(listing.path(name=name, namespace=namespace))
+
+    def first(self, most: int, entries: Iterable[Entry], *, noun: str) -> list[Entry]:
+        """The first entries, for work that needs a request for each one."""
+        taken = list(itertools.islice(entries, most + 1))
+        if len(taken) > most:
+            self.limits.append(f"the {noun} after the first {most}")
+        return taken[:most]

@@ -1,0 +1,501 @@
+"""What the playbook status finds in a real API server. Each command of a finding is run.
+
+The Services of this cluster have addresses of the loopback device, so the API server calls the webhooks of the tests.
+"""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import dataclasses
+import http.server
+import json
+import shlex
+import socket
+import ssl
+import threading
+import time
+
+import pytest
+from cryptography import x509
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _node_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _observe, _reader, _terminating
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _findings, _model, _report
+from tests import certificates
+from tests.unit.plugins.plugin_utils._status import examples
+
+from . import harness
+
+NODES = (*examples.MASTERS, "w1", "w2", "w3")
+ADMISSION = "/apis/admissionregistration.k8s.io/v1"
+LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
+PODS = "/api/v1/namespaces/default/pods"
+POD_RULES = [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"]}]
+OTHER_RULES = [{"apiGroups": ["example.com"], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["things"]}]
+SPEC = {"containers": [{"name": "web", "image": "example.com/web:1"}]}
+HOUR = 3600
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("status")
+    authority = harness.Authority(folder / "pki")
+    controllers = ["--controllers=deployment-controller,replicaset-controller,namespace-controller,statefulset-controller"]
+    flags = ["--service-cluster-ip-range=127.77.0.0/16"]
+    with harness.start_cluster(folder, authority=authority, api_flags=flags, controller_flags=controllers) as running:
+        running.authority = authority
+        for name in NODES:
+            running.create_node(name)
+        for name in examples.MASTERS:
+            running.patch(f"/api/v1/nodes/{name}", {"spec": {"taints": [taint("node-role.kubernetes.io/control-plane")]}})
+        yield running
+
+
+class Status:
+    """Asks as the playbook does, and deletes what a test has created."""
+
+    def __init__(self, cluster, stack):
+        self.cluster, self.stack = cluster, stack
+
+    def create(self, path, body):
+        response = self.cluster.api.request(path, method="POST", body=body)
+        assert response.status == 201, response.text
+        self.stack.callback(self.remove, f"{path}/{body['metadata']['name']}")
+        return response.data
+
+    def remove(self, path):
+        merge = {"Content-Type": "application/merge-patch+json"}
+        self.cluster.api.request(path, method="PATCH", body={"metadata": {"finalizers": None}}, headers=merge)
+        self.cluster.api.request(path, method="DELETE", body={"gracePeriodSeconds": 0})
+
+    def facts(self, *questions, later=0, access=None):
+        """The example cluster with the answers of the API server, some seconds from now."""
+        nodes = self.cluster.api.get("/api/v1/nodes")["items"]
+        source = _reader.Source({"m1": self.cluster.server}, context=_client.context_of(access or self.cluster.access()))
+        answers = {question: {} for question in _symptoms_model.QUESTIONS}
+        for question in questions:
+            look = _reader.Look(source, time.time() + later, "cluster.local", nodes)
+            answers[question] = dataclasses.asdict(_observe.answer(_observe.QUESTIONS[question], look))
+        result = {"servers": {"m1": {"version": "1.37.1"}}, "addons": [{"name": "coredns"}], "nodes": _node_plan.summaries(nodes)}
+        facts = examples.facts()
+        hosts = {
+            name: {**one, "taints": ["node-role.kubernetes.io/control-plane:NoSchedule"]} for name, one in facts.topology["hosts"].items()
+        }
+        api = _model.api(json.loads(json.dumps({**result, "symptoms": answers})), hosts={})
+        return dataclasses.replace(facts, api=api, topology={**facts.topology, "hosts": hosts})
+
+    def __call__(self, *questions, later=0):
+        """Each finding as its state and its text. The output of its command is in `outputs`."""
+        found = _findings.findings(self.facts(*questions, later=later))
+        self.commands = [one.command for one in found]
+        self.outputs = [self.cluster.kubectl(*shlex.split(command)[1:]) for command in self.commands if command.startswith("kubectl ")]
+        return [f"{one.state}: {one.what}" for one in found]
+
+    def until(self, check, *questions, later=0):
+        """API servers and controllers take a moment to notice an object."""
+        harness.wait_for(lambda: check(_findings.findings(self.facts(*questions, later=later))), description="the findings")
+        return self(*questions, later=later)
+
+    def admits_again(self):
+        self.until(lambda found: not found, "pod_creation")
+
+
+@pytest.fixture
+def status(cluster, monkeypatch):
+    monkeypatch.setattr(_observe, "PAUSE_SECONDS", 0)
+    with contextlib.ExitStack() as stack:
+        yield Status(cluster, stack)
+
+
+def moment(ago=0, fraction=""):
+    return time.strftime(f"%Y-%m-%dT%H:%M:%S{fraction}Z", time.gmtime(time.time() - ago))
+
+
+def taint(key):
+    return {"key": key, "effect": "NoSchedule"}
+
+
+def lease(status, name, *, ago):
+    spec = {"holderIdentity": "m2_1234", "leaseDurationSeconds": 20, "renewTime": moment(ago, ".000000")}
+    status.create(LEASES, {"metadata": {"name": name}, "spec": spec})
+
+
+def workload(name, *, labels=None):
+    template = {"metadata": {"labels": {"app": name, **(labels or {})}}, "spec": SPEC}
+    return {"metadata": {"name": name}, "spec": {"replicas": 1, "selector": {"matchLabels": {"app": name}}, "template": template}}
+
+
+def deployment(status, name, **options):
+    # No garbage collector runs here.
+    for collection in (PODS, "/apis/apps/v1/namespaces/default/replicasets"):
+        status.stack.callback(status.cluster.api.request, collection, method="DELETE")
+    status.create("/apis/apps/v1/namespaces/default/deployments", workload(name, **options))
+
+
+def test_module_asks_everything_and_changes_nothing(cluster, status):
+    for name in ("kube-scheduler", "kube-controller-manager"):
+        lease(status, name, ago=-HOUR)
+    result = cluster.run_module(
+        "cluster_info", servers={"m1": cluster.server}, gather=["nodes"], symptoms=True, cluster_domain="cluster.local"
+    )
+    dns = result["symptoms"].pop("dns")
+    assert result["symptoms"] == {one: {"symptoms": [], "failure": "", "limits": []} for one in _symptoms_model.QUESTIONS if one != "dns"}
+    assert [one["cause"] for one in dns["symptoms"]] == ["does not exist"]
+    assert cluster.api.get("/api/v1/pods")["items"] == []
+    assert 'dry_run="All",group="",resource="pods"' in cluster.api.request("/metrics").text
+
+
+def test_what_is_not_read_is_not_healthy(cluster, status, monkeypatch):
+    refused = _report.data(status.facts("webhooks", "pod_creation", access=cluster.access(user="nobody", group="nobody")))
+    assert (refused["state"], refused["categories"]["admission"]) == ("warning", "unknown")
+    assert "forbidden" in refused["findings"][0]["what"]
+    cluster.kubectl(*shlex.split(refused["findings"][0]["command"])[1:])
+
+    for number in range(_reader.MOST_PAGES + 1):
+        status.create(PODS, {"metadata": {"name": f"many-{number}"}, "spec": SPEC})
+    monkeypatch.setattr(_terminating, "PODS", dataclasses.replace(_terminating.PODS, page=1))
+    large = _report.data(status.facts("terminating"))
+    assert (large["findings"], large["categories"]["workloads"]) == ([], "unknown")
+    assert ("unknown", "? not checked: objects in Terminating (the pods after the first 5)") in _report.lines(large)
+
+
+# --- nodes -------------------------------------------------------------------------------------------------------------
+
+
+def set_node(status, name, *conditions, **spec):
+    ready = {"type": "Ready", "status": "True", "lastTransitionTime": moment()}
+    entries = [{"type": kind, "status": value, "reason": "Why", "message": "so it is"} for kind, value in conditions]
+    status.cluster.patch(f"/api/v1/nodes/{name}/status", {"status": {"conditions": [ready, *entries]}})
+    status.cluster.patch(f"/api/v1/nodes/{name}", {"spec": spec})
+    status.stack.callback(status.cluster.set_node_status, name, ready=True)
+    status.stack.callback(status.cluster.patch, f"/api/v1/nodes/{name}", {"spec": {"taints": None, "unschedulable": None}})
+
+
+def test_conditions_of_nodes(status):
+    set_node(status, "w1", ("DiskPressure", "True"), ("MemoryPressure", "False"), taints=[taint("node.kubernetes.io/disk-pressure")])
+    set_node(status, "w2", ("KernelDeadlock", "True"), ("StorageReady", "False"))
+    set_node(status, "w3", ("KernelDeadlock", "False"), ("StorageReady", "True"), ("NetworkUnavailable", "False"), ("Other", "Unknown"))
+    assert status("conditions", "taints", later=HOUR) == [
+        "broken: w1 has DiskPressure (Why: so it is), so kubelet evicts pods and takes no new ones",
+        "warning: w2 has KernelDeadlock (Why: so it is)",
+        "warning: w2 has StorageReady=False (Why: so it is)",
+    ]
+    assert "DiskPressure" in status.outputs[0]
+
+
+def test_taint_that_outlasts_its_reason(status):
+    set_node(status, "w1", taints=[taint("node.kubernetes.io/unreachable"), taint("example.com/gpu")])
+    assert status("taints") == []
+    assert status("taints", later=HOUR) == [
+        "warning: the taint node.kubernetes.io/unreachable keeps pods off w1, although the node is Ready"
+    ]
+    assert status("taints", later=HOUR) == []
+
+
+def test_no_node_takes_pods(status):
+    set_node(status, "w1", unschedulable=True)
+    for name in ("w2", "w3"):
+        set_node(status, name, taints=[taint("example.com/closed")])
+    assert status() == [
+        "broken: w1 is cordoned, and no other node takes new pods",
+        "broken: the taint example.com/closed keeps pods off w2, w3, and no other node takes new pods",
+    ]
+    assert status() == []
+
+
+# --- admission ---------------------------------------------------------------------------------------------------------
+
+
+class Allow(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        review = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        body = json.dumps({**review, "request": None, "response": {"uid": review["request"]["uid"], "allowed": True}}).encode()
+        self.send_response(self.server.code)
+        self.send_header("Content-Type", "application/json")
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *_arguments):
+        pass
+
+
+def serve(status, address, *, name="gate.default.svc", hours=1, code=200, listens=True):
+    """Start a webhook, and return its port."""
+    if not listens:
+        closed = status.stack.enter_context(socket.socket())
+        closed.bind((address, 0))
+        return closed.getsockname()[1]
+    authority, key, path = status.cluster.authority, certificates.make_key(), status.cluster.folder / "webhook.pem"
+    certificate = certificates.build_certificate(
+        certificates.distinguished_name("gate"),
+        key.public_key(),
+        issuer=authority.name,
+        signing_key=authority.key,
+        validity=certificates.around_now(minutes_before=600, hours_after=hours),
+        noncritical=[x509.SubjectAlternativeName([x509.DNSName(name), *certificates.alternative_names("127.0.0.1")])],
+    )
+    path.write_bytes(certificates.certificate_pem(certificate) + certificates.key_pem(key))
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(path)
+    server = status.stack.enter_context(http.server.HTTPServer((address, 0), Allow))
+    server.socket, server.code = context.wrap_socket(server.socket, server_side=True), code
+    threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
+    status.stack.callback(server.shutdown)
+    return server.server_port
+
+
+def gate(status, *, ready=True, **options):
+    """Create the Service gate with a webhook behind it, and return the reference to it."""
+    address = "127.77.0.50"
+    port = serve(status, address, **options)
+    status.create(
+        "/api/v1/namespaces/default/services", {"metadata": {"name": "gate"}, "spec": {"clusterIP": address, "ports": [{"port": port}]}}
+    )
+    # Nothing connects to the address of the endpoint.
+    endpoints = {"addressType": "IPv4", "endpoints": [{"addresses": ["192.0.2.1"], "conditions": {"ready": ready, "serving": ready}}]}
+    metadata = {"name": "gate", "labels": {"kubernetes.io/service-name": "gate"}}
+    status.create("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices", {"metadata": metadata, **endpoints})
+    return {"service": {"namespace": "default", "name": "gate", "port": port}}
+
+
+def trusting(status, client):
+    return {**client, "caBundle": base64.b64encode(status.cluster.authority.path.read_bytes()).decode()}
+
+
+def webhook(status, client, *, kind="validating", rules=POD_RULES, policy="Fail"):
+    entry = {"name": "gate.example.com", "admissionReviewVersions": ["v1"], "sideEffects": "None", "failurePolicy": policy, "rules": rules}
+    status.stack.callback(status.admits_again)
+    status.create(
+        f"{ADMISSION}/{kind}webhookconfigurations", {"metadata": {"name": "guard"}, "webhooks": [{**entry, "clientConfig": client}]}
+    )
+
+
+MISSING = {"service": {"namespace": "default", "name": "gate"}}
+DOWN = "the webhook gate.example.com cannot be called: the Service default/gate"
+
+
+def stops_pods(found):
+    return any("no pod can be created" in one.what for one in found)
+
+
+@pytest.mark.parametrize(
+    ("options", "cause"),
+    [
+        pytest.param(None, "does not exist", id="no Service"),
+        pytest.param({"ready": False, "listens": False}, "has no ready endpoint", id="no pod"),
+        pytest.param({"listens": False}, "does not answer (Connection refused)", id="closed port"),
+        pytest.param({"hours": -1}, "has a certificate that is not trusted (certificate has expired)", id="expired"),
+        pytest.param({"name": "other.default.svc"}, "has a certificate that is not trusted (Hostname mismatch", id="other name"),
+    ],
+)
+def test_webhook_that_stops_all_pods_is_one_finding(status, options, cause):
+    webhook(status, trusting(status, MISSING if options is None else gate(status, **options)), kind="mutating")
+    [found] = status.until(stops_pods, "webhooks", "pod_creation")
+    assert found.startswith(f"broken: {DOWN} {cause}")
+    assert found.endswith(". So no pod can be created")
+    assert "gate" in status.outputs[0]
+
+
+def test_webhook_that_works(status):
+    webhook(status, trusting(status, gate(status)))
+    assert status("webhooks", "pod_creation") == []
+
+
+def test_webhook_that_answers_with_errors(status):
+    webhook(status, trusting(status, {"url": f"https://127.0.0.1:{serve(status, '127.0.0.1', code=500)}/secret-path"}))
+    [found] = status.until(stops_pods, "webhooks", "pod_creation")
+    assert found.startswith('broken: no pod can be created: failed calling webhook "gate.example.com"')
+    assert "secret-path" not in found
+    assert status.commands == ["kubectl describe validatingwebhookconfiguration guard"]
+
+
+def test_webhook_that_may_fail_is_a_warning(status):
+    webhook(status, MISSING, policy="Ignore")
+    assert status("webhooks", "pod_creation") == [f"warning: {DOWN} does not exist"]
+
+
+def test_webhook_with_a_url_for_other_objects(status):
+    port = serve(status, "127.0.0.1", listens=False)
+    webhook(status, trusting(status, {"url": f"https://127.0.0.1:{port}/secret-path"}), rules=OTHER_RULES)
+    [found] = status("webhooks", "pod_creation")
+    assert found.endswith(f"127.0.0.1:{port} does not answer (Connection refused). So the requests that need it fail")
+
+
+@pytest.mark.parametrize("versions", [["v1"], ["v1", "v2"]])
+def test_webhook_for_conversion(status, versions):
+    plural, schema = f"things{len(versions)}", {"openAPIV3Schema": {"type": "object"}}
+    spec = {
+        "group": "example.com",
+        "scope": "Cluster",
+        "names": {"plural": plural, "kind": plural.capitalize()},
+        "versions": [{"name": name, "served": True, "storage": name == "v1", "schema": schema} for name in versions],
+        "conversion": {"strategy": "Webhook", "webhook": {"conversionReviewVersions": ["v1"], "clientConfig": MISSING}},
+    }
+    path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+    status.create(path, {"metadata": {"name": f"{plural}.example.com"}, "spec": spec})
+    expected = "broken: the webhook things2.example.com (conversion) cannot be called: the Service default/gate does not exist"
+    assert [one.partition(". So")[0] for one in status("webhooks")] == [expected] * (len(versions) - 1)
+
+
+def policy(status, expression):
+    spec = {"matchConstraints": {"resourceRules": POD_RULES}, "validations": [{"expression": expression, "message": "not here"}]}
+    status.stack.callback(status.admits_again)
+    status.create(f"{ADMISSION}/validatingadmissionpolicies", {"metadata": {"name": "rule"}, "spec": spec})
+    binding = {"metadata": {"name": "rule"}, "spec": {"policyName": "rule", "validationActions": ["Deny"]}}
+    status.create(f"{ADMISSION}/validatingadmissionpolicybindings", binding)
+
+
+def test_policy_is_broken_only_if_it_denies_the_applications_too(status):
+    policy(status, "'team' in object.metadata.labels")
+    [found] = status.until(bool, "pod_creation")
+    assert found.startswith("warning: a plain pod is denied")
+    deployment(status, "denied")
+    assert status("pod_creation") == [
+        "broken: no pod can be created: ValidatingAdmissionPolicy 'rule' with binding 'rule' denied request: not here"
+    ]
+    assert "not here" in status.outputs[0]
+    status.remove("/apis/apps/v1/namespaces/default/deployments/denied")
+    deployment(status, "admitted", labels={"team": "shop"})
+    assert status("pod_creation") == []
+
+
+def test_namespace_of_a_webhook_does_not_hide_that_all_others_are_denied(status):
+    status.create("/api/v1/namespaces", {"metadata": {"name": "engine"}})
+    status.create("/apis/apps/v1/namespaces/engine/deployments", workload("engine"))
+    webhook(status, {"service": {"namespace": "engine", "name": "gate"}}, rules=OTHER_RULES)
+    policy(status, "request.namespace == 'engine'")
+    deployment(status, "denied")
+    [found] = status.until(bool, "pod_creation")
+    assert found.startswith("broken: no pod can be created")
+
+
+def test_controller_without_its_rights(cluster, status):
+    path = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/system:controller:replicaset-controller"
+    status.stack.callback(status.admits_again)
+    status.stack.callback(cluster.patch, path, {"subjects": cluster.api.get(path)["subjects"]})
+    cluster.patch(path, {"subjects": []})
+    harness.wait_for(lambda: _findings.findings(status.facts("pod_creation")), description="the refusal")
+    [found] = _findings.findings(status.facts("pod_creation"))
+    assert (found.state, "cannot create resource" in found.what) == ("broken", True)
+    with pytest.raises(AssertionError, match="cannot create resource"):
+        cluster.kubectl(*shlex.split(found.command)[1:])
+
+
+def test_quota_is_a_warning_for_the_workloads_that_it_stops(cluster, status):
+    hard = {"hard": {"pods": "0"}}
+    status.create("/api/v1/namespaces/default/resourcequotas", {"metadata": {"name": "none"}, "spec": hard})
+    cluster.patch("/api/v1/namespaces/default/resourcequotas/none/status", {"status": {**hard, "used": {"pods": "0"}}})
+    deployment(status, "web")
+    status.create("/apis/apps/v1/namespaces/default/statefulsets", workload("db"))
+    found = status.until(lambda found: all(any(name in one.what for one in found) for name in ("/web", "/db")), "controllers", later=100)
+    assert all(one.startswith("warning: no pods are created for ") and "exceeded quota: none" in one for one in found)
+    assert status("controllers", "pod_creation") == []
+
+
+# --- control plane -----------------------------------------------------------------------------------------------------
+
+
+def test_leader_that_does_not_renew(status):
+    lease(status, "kube-controller-manager", ago=5)
+    lease(status, "kube-scheduler", ago=60)
+    lease(status, "removed-operator", ago=HOUR)
+    assert status("leaders") == ["broken: kube-scheduler has no working leader: m2 does not renew the Lease, and no other takes it"]
+    assert status.commands == ["ssh root@m2 journalctl --unit=kube-scheduler --lines=50"]
+
+
+def test_leader_with_a_slow_clock_is_no_finding(cluster, status, monkeypatch):
+    lease(status, "kube-controller-manager", ago=0)
+    lease(status, "kube-scheduler", ago=HOUR)
+    renewal = {"spec": {"renewTime": moment(HOUR - 4, ".000000")}}
+    monkeypatch.setattr(_observe.time, "sleep", lambda _seconds: cluster.patch(f"{LEASES}/kube-scheduler", renewal))
+    assert status("leaders") == []
+
+
+def test_aggregated_api_that_was_left_behind(status):
+    spec = {"group": "left.example.com", "version": "v1", "groupPriorityMinimum": 100, "versionPriority": 1, **MISSING}
+    status.create("/apis/apiregistration.k8s.io/v1/apiservices", {"metadata": {"name": "v1.left.example.com"}, "spec": spec})
+    [found] = status.until(bool, "aggregated_apis")
+    assert found.startswith("broken: the aggregated API v1.left.example.com does not answer")
+    assert "ServiceNotFound" in found
+    assert "ServiceNotFound" in status.outputs[0]
+
+
+def test_dns_without_endpoints(status):
+    status.create("/api/v1/namespaces/kube-system/services", {"metadata": {"name": "kube-dns"}, "spec": {"ports": [{"port": 53}]}})
+    assert status("dns") == ["broken: the Service kube-dns has no ready endpoint"]
+
+
+# --- pods --------------------------------------------------------------------------------------------------------------
+
+NO_ADDRESS = 'plugin type="flannel" failed (add): no IP addresses available in range set: 10.244.1.1-10.244.1.254'
+FAILED = "FailedCreatePodSandBox"
+
+
+@pytest.mark.parametrize(
+    ("events", "cause", "pod_status", "state"),
+    [
+        pytest.param([(FAILED, 15), (FAILED, 0)], NO_ADDRESS, {}, "broken", id="again and again"),
+        pytest.param([(FAILED, 15), (FAILED, 0)], NO_ADDRESS, {"phase": "Running"}, "broken", id="after a reboot"),
+        pytest.param([(FAILED, 15), (FAILED, 0)], 'no runtime for "kata" is configured', {}, "warning", id="fault of the pod"),
+        pytest.param([(FAILED, 15)], NO_ADDRESS, {}, "", id="once"),
+        pytest.param([(FAILED, 900), (FAILED, 800)], NO_ADDRESS, {}, "", id="long ago"),
+        pytest.param([(FAILED, 30), (FAILED, 15), ("Pulling", 2)], NO_ADDRESS, {}, "", id="pulls by now"),
+        pytest.param(
+            [(FAILED, 15), (FAILED, 0)], NO_ADDRESS, {"podIP": "10.244.1.2", "podIPs": [{"ip": "10.244.1.2"}]}, "", id="runs by now"
+        ),
+    ],
+)
+def test_pod_without_a_sandbox(cluster, status, events, cause, pod_status, state):
+    pod = status.create(PODS, {"metadata": {"name": "web"}, "spec": {**SPEC, "nodeName": "w2"}})
+    cluster.patch(f"{PODS}/web/status", {"status": pod_status})
+    for number, (reason, ago) in enumerate(events):
+        event = {
+            "metadata": {"name": f"web.{number}"},
+            "involvedObject": {"kind": "Pod", **{key: pod["metadata"][key] for key in ("namespace", "name", "uid")}},
+            "reason": reason,
+            "message": f"Failed to create pod sandbox: rpc error: code = Unknown desc = {cause}",
+            **dict.fromkeys(("firstTimestamp", "lastTimestamp"), moment(ago)),
+        }
+        status.create("/api/v1/namespaces/default/events", event)
+    assert status("sandboxes", later=20) == [f"{state}: pods get no sandbox on w2, such as default/web: {cause}"] * bool(state)
+    assert all(cause in output for output in status.outputs)
+
+
+def test_pods_without_a_node(cluster, status):
+    messages = {"full": "0/6 nodes are available: 3 Insufficient cpu.", "choosy": "0/6 nodes are available: 6 node(s) didn't match."}
+    for name, message in messages.items():
+        status.create(PODS, {"metadata": {"name": name}, "spec": SPEC})
+        cluster.patch(
+            f"{PODS}/{name}/status", {"status": {"conditions": [{"type": "PodScheduled", "status": "False", "message": message}]}}
+        )
+    for name, spec in (("unseen", {}), ("gated", {"schedulingGates": [{"name": "later"}]}), ("foreign", {"schedulerName": "other"})):
+        status.create(PODS, {"metadata": {"name": name}, "spec": {**SPEC, **spec}})
+    assert status("scheduling") == []
+    assert status("scheduling", later=HOUR) == [
+        "broken: no node is found for the pod default/unseen: the scheduler has not processed it",
+        f"warning: no node is found for the pod default/full: {messages['full']}",
+    ]
+
+
+def test_objects_that_hang_in_terminating(cluster, status):
+    held = {"finalizers": ["example.com/hold"]}
+    status.create("/api/v1/namespaces", {"metadata": {"name": "old"}})
+    status.create("/api/v1/namespaces/old/secrets", {"metadata": {"name": "held", **held}})
+    status.create("/api/v1/namespaces/default/configmaps", {"metadata": {"name": "held", **held}})
+    status.create(PODS, {"metadata": {"name": "held", **held}, "spec": SPEC})
+    status.create(PODS, {"metadata": {"name": "running", **held}, "spec": {**SPEC, "nodeName": "w1"}})
+    status.create(PODS, {"metadata": {"name": "patient"}, "spec": {**SPEC, "nodeName": "w1", "terminationGracePeriodSeconds": HOUR}})
+    for path in ("/api/v1/namespaces/old", "/api/v1/namespaces/default/configmaps/held", PODS):
+        cluster.api.request(path, method="DELETE")
+    assert status("terminating") == []
+    found = status.until(lambda found: any("Some content" in one.what for one in found), "terminating", later=600)
+    assert sorted(one.removeprefix("warning: ").partition(" in 1 resource")[0] for one in found) == [
+        "ConfigMap default/held hangs in Terminating: nothing removes the finalizer example.com/hold",
+        "Namespace old hangs in Terminating: Some content in the namespace has finalizers remaining: example.com/hold",
+        "Pod default/held hangs in Terminating: nothing removes the finalizer example.com/hold",
+        "Pod default/running hangs in Terminating: the kubelet of w1 has not confirmed the end of its containers",
+    ]
+    assert sum("example.com/hold" in output for output in status.outputs) >= 3
