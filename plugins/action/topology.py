@@ -19,7 +19,13 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _variables as _deprecated_variables
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks, _group_checks, _host_checks, _other_tools
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _dns_port,
+    _flag_checks,
+    _group_checks,
+    _host_checks,
+    _other_tools,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._topology import problems, topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _run_lock
@@ -112,9 +118,11 @@ class ActionModule(_base.LocalAction):
         store = _authority_check.store_of(settings, folder=folder)
         inventory = dataclasses.replace(inventory, asks_for_iptables=_other_tools.asks_for_iptables(read.of_other_tools))
         inventory, scale_problems = _scale_record.with_scale(inventory, store, abilities=arguments["abilities"])
+        templates = _templates.Templates(self, task_vars)
+        inventory, dns_problems = _dns_port.with_port(inventory, source=templates.source)
         unknown = list(_host_checks.unknown_addresses(inventory)) if arguments["needs_addresses"] else []
         found += [
-            *scale_problems,
+            *(scale_problems or dns_problems),
             *address_problems,
             *(() if arguments["provisional"] else unknown),
             *replacement_problems,
@@ -131,7 +139,7 @@ class ActionModule(_base.LocalAction):
             _value_checks.problems,
             pods=inventory.setting("cluster_pod_network"),
             installs=arguments["installs"],
-            has_template=_templates.Templates(self, task_vars).has,
+            has_template=templates.has,
             tasks_problem=self._tasks_problem,
         )
         found += check(settings)

@@ -200,6 +200,10 @@ topology:
       description: The settings that follow from the size, by the variable that overrides each.
       returned: success
       type: dict
+    dns_port:
+      description: Internal. The port of the pods of CoreDNS.
+      returned: success
+      type: int
     room_for_nodes:
       description: For how many nodes the pod network has a subnet. V(0) if the settings do not tell.
       returned: success

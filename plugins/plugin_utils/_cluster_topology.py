@@ -135,6 +135,7 @@ class Scale(TypedDict):
     local_etcd: bool
     nftables: bool
     policies: bool
+    dns_port: int
 
 
 class Remote(TypedDict, total=False):
@@ -170,6 +171,7 @@ class Topology(TypedDict):
     network: Network
     networks: Ipv4Networks
     services: ClusterIps
+    dns_port: int  # of the pods of CoreDNS
     flannel_store: str  # the same as network.store
     cipher_suites: list[str]  # of all servers, for TLS 1.2
     has_cloud_provider: bool

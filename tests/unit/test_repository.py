@@ -153,7 +153,7 @@ def test_each_number_has_a_rule_and_a_valid_default(role: Path) -> None:
     """Without a rule, an invalid number would fail only on a host."""
     options = options_of(role)
     numbers = {name for name, option in options.items() if {option.get("type"), option.get("elements")} & {"int", "float"}}
-    assert numbers <= {*_variable_rules.RULES, *CHECKED_IN_TOPOLOGY}
+    assert {name for name in numbers if "choices" not in options[name]} <= {*_variable_rules.RULES, *CHECKED_IN_TOPOLOGY}
     assert {name for name in _variable_rules.RULES if name.startswith(f"{role.name}_")} <= set(options)
     defaults = {name: value for name, value in (load(role / "defaults/main.yml") or {}).items() if "{{" not in str(value)}
     assert [reason for name, value in defaults.items() for reason in _variable_rules.reasons(name, value)] == []

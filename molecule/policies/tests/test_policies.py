@@ -12,6 +12,7 @@ import yaml
 from lab import paths, platform
 from lab.cloud import Cloud
 from lab.podman import Lab
+from tests.cluster.dns import QUERY, dns_address
 from tests.cluster.hosts import run_command, run_parallel, start_times
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.playbook import assert_ok, run_playbook
@@ -140,6 +141,37 @@ def test_policy_tells_sctp_from_tcp(shop):
     shop.set_policy({"podSelector": SERVER, "ingress": [{"ports": [{"protocol": "SCTP", "port": 8081}]}]})
     shop.assert_open(UNSELECTED)
     assert {path for path in paths if shop.connects(path, sctp=True)} == {path for path in paths if path[2] == 8081}
+
+
+@pytest.mark.parametrize(
+    ("ports", "expected"),
+    [
+        pytest.param({"UDP": 53, "TCP": 53}, {"udp", "tcp"}, id="usual rule"),
+        pytest.param({"UDP": 1053, "TCP": 1053}, set(), id="another port"),
+        pytest.param({"UDP": 53}, {"udp"}, id="only UDP"),
+    ],
+)
+def test_egress_rule_for_dns(shop, api, ports, expected):
+    """Each case has another result than the one before it, so no former policy can pass it."""
+    peer = {
+        "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "kube-system"}},
+        "podSelector": {"matchLabels": {"k8s-app": "kube-dns"}},
+    }
+    rule = {"to": [peer], "ports": [{"protocol": protocol, "port": port} for protocol, port in ports.items()]}
+    shop.set_policy({"podSelector": {}, "policyTypes": ["Egress"], "egress": [rule]})
+    # Without a policy, DNS would answer too.
+    shop.assert_open(of("stranger"))
+    server, asked = dns_address(api), [(pod, protocol) for pod in ("near", "far", "stranger") for protocol in ("udp", "tcp")]
+
+    def resolves(question):
+        done = shop.run(question[0], "python3 -c %s %s %s", QUERY, server, question[1])
+        assert done.rc in (0, 124), done.stderr
+        return done.rc == 0
+
+    wanted = {(pod, protocol) for pod, protocol in asked if pod == "stranger" or protocol in expected}
+    wait_until_empty(
+        "the expected answers", lambda: {one for one, found in run_parallel(resolves, asked).items() if found} ^ wanted, within=120
+    )
 
 
 @pytest.mark.parametrize(

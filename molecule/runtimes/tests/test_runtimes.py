@@ -13,6 +13,8 @@ from testinfra.host import Host
 
 from lab import paths, platform
 from tests.cluster.api import Api
+from tests.cluster.applications import DNS_DEPLOYMENT
+from tests.cluster.dns import dns_ports
 from tests.cluster.hosts import run_parallel
 from tests.cluster.playbook import Run, assert_ok, assert_unchanged, run_playbook
 from tests.cluster.registry import run_registry
@@ -114,6 +116,22 @@ def test_next_run_changes_nothing(settings: str, inventory: Path) -> None:
 @pytest.mark.usefixtures("changed")
 def test_pods_of_all_runtimes_reach_each_other(workload: Workload) -> None:
     assert workload.connection_problems() == []
+
+
+@pytest.mark.usefixtures("changed")
+def test_coredns_binds_port_53_with_all_runtimes(api: Api, kubectl: Callable[..., str]) -> None:
+    """It exits if it cannot. These pods have no labels, so they get no queries."""
+    assert dns_ports(api) == {53}
+    spec = api.get(DNS_DEPLOYMENT)["spec"]["template"]["spec"]
+    pods = [
+        {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": f"dns-{node}"}, "spec": {**spec, "nodeName": node}} for node in EXPECTED
+    ]
+    options, text = ("--namespace=kube-system", "--filename=-"), json.dumps({"apiVersion": "v1", "kind": "List", "items": pods})
+    try:
+        kubectl("create", "--validate=false", *options, stdin=text)
+        kubectl("wait", "--for=condition=Ready", "--timeout=100s", *options, stdin=text)
+    finally:
+        kubectl("delete", "--ignore-not-found", *options, stdin=text)
 
 
 @pytest.mark.usefixtures("changed")

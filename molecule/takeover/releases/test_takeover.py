@@ -17,6 +17,7 @@ from testinfra.host import Host
 
 from tests.cluster import releases
 from tests.cluster.api import Api, connect
+from tests.cluster.dns import dns_ports
 from tests.cluster.etcd import all_voters, cluster_id, member_roles
 from tests.cluster.hosts import run_command
 from tests.cluster.lab_command import ROOT
@@ -83,6 +84,7 @@ def assert_restored(built: Built, snapshot: Path | str, *, inventory: Path, etcd
     assert member_roles(etcdctl, "m1") == all_voters(MEMBERS)
     assert built.api.get(f"{SECRETS}/before")["data"] == {"key": "dmFsdWU="}
     assert [built.api.request(f"{SECRETS}/{name}").status for name in ("after", "last")] == [404, 404]
+    assert dns_ports(built.api) == {1053}
 
 
 @pytest.fixture(scope="module", params=RELEASES)
@@ -137,6 +139,7 @@ def test_site_keeps_the_cluster_and_its_data(built: Built, inventory: Path, etcd
     run = assert_ok(built.run("site", inventory=inventory))
     assert (cluster_id(etcdctl, "m1"), member_roles(etcdctl, "m1")) == (before, all_voters(MEMBERS))
     assert [built.api.get(f"{SECRETS}/{name}")["data"] for name in ("before", "after")] == [{"key": "dmFsdWU="}] * 2
+    assert dns_ports(built.api) == {1053}, "the policies of its users may name this port"
     assert "etcd_snapshot_spread is deprecated" in run.flat_output
     assert run_command(hosts["e2"], "systemctl show --value --property=RandomizedDelayUSec etcd-snapshot.timer").strip() == "1min 17s"
 

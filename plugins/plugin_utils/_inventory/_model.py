@@ -36,6 +36,7 @@ class Inventory:
         expulsions: expelled hosts, which API servers refuse.
         found_addresses: addresses that runs have found on hosts, because the inventory does not have them.
         scale: what the cluster has been laid out for so far.
+        dns_port: the port of the pods of CoreDNS.
         is_new: whether the cluster has no keys yet.
         asks_for_iptables: whether a setting of another installer asks for this mode of kube-proxy.
     """
@@ -49,6 +50,7 @@ class Inventory:
     host_defaults: Mapping[str, Any] = dataclasses.field(default_factory=dict)
     found_addresses: Mapping[str, str] = dataclasses.field(default_factory=dict)
     scale: _scale.Scale = dataclasses.field(default_factory=_scale.Scale)
+    dns_port: int = _scale.FORMER_DNS_PORT
     is_new: bool = False
     asks_for_iptables: bool = False
 

@@ -20,6 +20,8 @@ FILE = "scale.json"
 WIDE_POD_NETWORK = "10.244.0.0/14"
 """The default of new clusters. It has room for 1,024 nodes, and contains the default of the others."""
 
+DNS_PORT, FORMER_DNS_PORT = DNS_PORTS = (53, 1053)
+
 CHOICES = {
     "events_by_size": "the size decides where Events are stored",
     "snapshots": "members save daily snapshots by default",
@@ -43,6 +45,7 @@ class Scale:
         local_etcd: whether API servers prefer the member on their own host by default. Older clusters may lack the ports.
         nftables: whether kube-proxy has this mode by default. It serves NodePorts on fewer addresses.
         policies: whether NetworkPolicies are enforced by default. Those of older clusters may block what works today.
+        dns_port: the port of CoreDNS that the cluster was built with. Its NetworkPolicies may name it.
     """
 
     size: int = _size_table.SIZES[0]
@@ -53,6 +56,7 @@ class Scale:
     local_etcd: bool = False
     nftables: bool = False
     policies: bool = False
+    dns_port: int = FORMER_DNS_PORT
 
 
 def grown(former: Scale, *, nodes: int, in_pools: int, chosen: int) -> Scale:
@@ -67,8 +71,10 @@ def parse(content: bytes | None) -> Scale:
     try:
         values = json.loads(content)
         choices = {name: values.get(name) is True for name in CHOICES}
-        found = Scale(values["size"], values["without_pools"], values["pod_network"], **choices)
-        if {found.size, found.without_pools} <= set(_size_table.SIZES) and (found.pod_network == "" or network(found.pod_network)):
+        port = values.get("dns_port", FORMER_DNS_PORT)
+        found = Scale(values["size"], values["without_pools"], values["pod_network"], dns_port=port, **choices)
+        is_known = {found.size, found.without_pools} <= set(_size_table.SIZES) and isinstance(port, int) and port in DNS_PORTS
+        if is_known and (found.pod_network == "" or network(found.pod_network)):
             return found
     except (AttributeError, KeyError, TypeError, ValueError):
         pass
@@ -85,5 +91,6 @@ def steps(former: Scale, now: Scale) -> list[str]:
     return [
         *([f"record the pod network {now.pod_network} in {FILE}"] if now.pod_network != former.pod_network else []),
         *([f"record in {FILE} that the settings are those for up to {now.size} nodes"] if sizes else []),
+        *([f"record in {FILE} that CoreDNS listens on port {now.dns_port}"] if now.dns_port != former.dns_port else []),
         *(f"record in {FILE} that {words}" for name, words in CHOICES.items() if getattr(now, name) and not getattr(former, name)),
     ]

@@ -95,6 +95,7 @@ def topology(
         remote=remote or {},
         scale=plain(dataclasses.asdict(scale)),
         by_size=by_size,
+        dns_port=inventory.dns_port,
         room_for_nodes=_cluster_checks.room_for_nodes(inventory),
         is_new=inventory.is_new,
         name=inventory.setting("cluster_name"),

@@ -30,7 +30,7 @@ def with_scale(
     try:
         recorded = _read(store)
     except (_local.LocalError, _record.RecordError) as error:
-        chosen_names = "cluster_etcd_preference, cluster_network_policy, workers_kube_proxy_mode"
+        chosen_names = "addons_coredns_port, cluster_etcd_preference, cluster_network_policy, workers_kube_proxy_mode"
         remedy = (
             f"Restore it from a backup. Or delete it, and set {VARIABLE}, {chosen_names} and cluster_events_store to what the cluster has"
         )
@@ -57,7 +57,7 @@ def record(store: _authority.AuthorityStore, topology: Topology, *, apply: bool)
             _local.write_private(store.path(_scale.FILE), _scale.render(now))
         except _local.LocalError:
             # A read-only folder has to keep working. Its size then follows the inventory in both directions.
-            if (now.pod_network, now.policies) == (former.pod_network, former.policies):
+            if (now.pod_network, now.policies, now.dns_port) == (former.pod_network, former.policies, former.dns_port):
                 return []
             raise
     return _scale.steps(former, now)

@@ -77,6 +77,13 @@ class Templates:
         except AnsibleError:
             return False
 
+    def source(self, name: str) -> str:
+        """The text of a template as it is written; empty if it does not exist or cannot be read."""
+        try:
+            return Path(self._action._loader.get_real_file(self._path(name))).read_text(encoding="utf-8", errors="replace")
+        except (AnsibleError, OSError):
+            return ""
+
     def is_own(self, name: str) -> bool:
         """Whether this is a template of the collection."""
         return Path(self._path(name)).resolve().is_relative_to(ROLES.resolve())

@@ -2,6 +2,7 @@
 # CoreDNS, the DNS server of the cluster.
 addons_coredns: true
 addons_coredns_replicas: "{{ [cluster_topology.by_size.addons_coredns_replicas, cluster_topology.nodes | length] | min }}"
+addons_coredns_port: "{{ cluster_topology.dns_port }}"
 addons_coredns_image: "{{ cluster_topology.images.coredns[__addons_image_source] }}"
 addons_coredns_resources:
   requests: {cpu: 100m, memory: 70Mi}

@@ -22,6 +22,12 @@ argument_specs:
           - Number of CoreDNS pods. They are spread over nodes and zones. Their disruption budget allows one to be unavailable.
           - By default two, and more in large clusters. See docs/howto/large-clusters.md.
         type: int
+      addons_coredns_port:
+        description:
+          - Port of the CoreDNS pods, which NetworkPolicies have to allow. The Service always has port 53.
+          - By default the port that the cluster was built with, V(53) for a new one. To change it, see docs/howto/network-policies.md.
+        type: int
+        choices: [53, 1053]
       addons_coredns_image:
         description:
           - Image of CoreDNS. C(IMAGE@sha256:DIGEST) pins it.

@@ -23,6 +23,8 @@ TOPOLOGY: dict[str, Any] = {
     "has_cloud_provider": False,
     "network": NETWORK,
     "by_size": {"addons_coredns_replicas": 2},
+    "dns_port": 53,
+    "scale": {"dns_port": 53},
     "pools": {},
     "versions": {"coredns": "1.15.0"},
     "images": {"coredns": {"registry": COREDNS}},

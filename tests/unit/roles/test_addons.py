@@ -47,6 +47,7 @@ def templar(*, masters: int = 3, **settings: Any) -> Templar:
 def objects(template: str, **settings: Any) -> dict[str, list[dict[str, Any]]]:
     """The rendered objects of an add-on, by kind."""
     text = (ROLES / "addons/templates" / template).read_text(encoding="utf-8")
+    text = text.replace("{% include addons_corefile_template %}", (ROLES / "addons/templates/Corefile.j2").read_text(encoding="utf-8"))
     found: dict[str, list[dict[str, Any]]] = {}
     for thing in yaml.safe_load_all(str(templar(**settings).template(trust_as_template(text)))):
         found.setdefault(thing["kind"], []).append(thing)
@@ -116,6 +117,35 @@ def test_metrics_server_reads_the_certificate_of_its_host() -> None:
     assert flags["tls-private-key-file"] == flags["tls-cert-file"].replace(".crt", ".key")
     assert str(pod["securityContext"]["runAsUser"]) == certificate["owner"]
     assert [name for name in flags if "insecure" in name] == []
+
+
+def coredns(*, built: int, port: int, nodes: int = 5) -> dict[str, list[dict[str, Any]]]:
+    topology = templar().available_variables["cluster_topology"]
+    more = {"dns_port": port, "scale": {"dns_port": built}, "nodes": [*range(nodes)], "domain": "a", "services": {"dns": "10.96.0.10"}}
+    return objects("coredns.yml.j2", cluster_topology={**topology, **more})
+
+
+@pytest.mark.parametrize("built", [53, 1053])
+def test_pods_of_coredns_keep_their_corefile_while_the_port_changes(built: int) -> None:
+    names = {}
+    for port in (53, 1053):
+        things = coredns(built=built, port=port)
+        (pod, container), [config], [service] = pod_of(things), things["ConfigMap"], things["Service"]
+        names[port] = config["metadata"]["name"]
+        ports = {one["name"]: one["containerPort"] for one in container["ports"]}
+        assert [ports[one["targetPort"]] for one in service["spec"]["ports"] if one["port"] == 53] == [port, port]
+        assert config["data"]["Corefile"].startswith(f".:{port} {{")
+        assert [volume["configMap"]["name"] for volume in pod["volumes"]] == [names[port]]
+        assert pod["securityContext"]["runAsNonRoot"] is True
+        # Another spec would restart the pods of clusters that keep their port.
+        assert ("sysctls" in pod["securityContext"]) == (port == 53)
+    assert (names[built], len({*names.values()})) == ("coredns", 2)
+
+
+@pytest.mark.parametrize(("nodes", "unavailable"), [(1, 0), (2, 1)])
+def test_last_pod_of_coredns_stays_until_the_next_is_ready(nodes: int, unavailable: int) -> None:
+    [deployment] = coredns(built=53, port=53, nodes=nodes)["Deployment"]
+    assert deployment["spec"]["strategy"]["rollingUpdate"]["maxUnavailable"] == unavailable
 
 
 def test_headlamp_has_no_permissions() -> None:

@@ -1,0 +1,66 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the port on which the pods of CoreDNS listen.
+
+NetworkPolicies see this port, and not that of the Service. So a cluster keeps the one that it was built with, until the inventory names another.
+A template of the user may have a port written out. If the Corefile and the pods disagreed, the pods would be ready and answer nothing.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+from collections.abc import Callable, Iterable
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._scale import DNS_PORT, DNS_PORTS, FORMER_DNS_PORT
+
+VARIABLE, COREFILE, OBJECTS = "addons_coredns_port", "addons_corefile_template", "addons_coredns_template"
+
+_ROOT_ZONE = re.compile(r"(?<!\S)(?:dns://)?\.:(\d+)\b|^\s*\.\s*\{\s*$", re.MULTILINE)
+_ANY_ZONE = re.compile(r"^\S.*:(\d+)\s*\{\s*$", re.MULTILINE)
+_CONTAINER = re.compile(r"containerPort\W+(\d+)\b")
+_COMMENT = re.compile(r"\{#.*?#\}|#[^\n]*", re.DOTALL)
+
+
+def with_port(inventory: Inventory, *, source: Callable[[str], str]) -> tuple[Inventory, list[Problem]]:
+    """Add the port to the inventory, and to the record of a new cluster. C(source) returns the text of a template, and nothing if there is none."""
+    masters = [name for name in inventory.masters if inventory.option(name, "addons_coredns") is not False]
+    asked = {inventory.of(name, VARIABLE, 0) for name in masters}
+    if len(asked) > 1:
+        return inventory, [Problem(what=f"{VARIABLE} differs between the masters", remedy="Set it in group_vars/all", hosts=tuple(masters))]
+    objects, corefile = (_own_text(inventory, masters, name, source=source) for name in (OBJECTS, COREFILE))
+    if objects and COREFILE not in objects:
+        corefile = ""
+    fixed = {OBJECTS: _only(_CONTAINER.findall(objects)), COREFILE: _only(port or DNS_PORT for port in _ROOT_ZONE.findall(corefile))}
+    default = inventory.scale.dns_port
+    if inventory.is_new:
+        # A Corefile may include that of the collection, and add zones.
+        default = FORMER_DNS_PORT if (fixed[COREFILE] or _only(_ANY_ZONE.findall(corefile))) == FORMER_DNS_PORT else DNS_PORT
+    port = max(asked, default=0) or fixed[OBJECTS] or default
+    problems = [
+        Problem(
+            what=f"the template of {name} has the port {other}, but CoreDNS listens on {port}, so it would not answer",
+            remedy=f"Write {{{{ {VARIABLE} }}}} for the port there, or set {VARIABLE} to {other}. See docs/howto/network-policies.md",
+            hosts=tuple(masters),
+        )
+        for name, other in fixed.items()
+        # Templates that do not read the variable may serve each other in a way that their text does not show.
+        if other and other != port and (any(asked) or not (objects and corefile) or VARIABLE in objects)
+    ]
+    scale = dataclasses.replace(inventory.scale, dns_port=port) if inventory.is_new else inventory.scale
+    return dataclasses.replace(inventory, dns_port=port, scale=scale), problems
+
+
+def _own_text(inventory: Inventory, masters: Iterable[str], variable: str, *, source: Callable[[str], str]) -> str:
+    """The template of the user without its comments; empty for that of the collection."""
+    names = {inventory.of(name, variable, "") for name in masters} - {"", inventory.host_defaults.get(variable)}
+    return "\n".join(_COMMENT.sub("", source(name)) for name in sorted(names))
+
+
+def _only(ports: Iterable[str | int]) -> int:
+    """The one port of DNS among these; 0 if there are none or both."""
+    found = set(map(int, ports)).intersection(DNS_PORTS)
+    return found.pop() if len(found) == 1 else 0
