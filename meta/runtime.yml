@@ -17,6 +17,7 @@ action_groups:
     - component_plan
     - components
     - components_info
+    - diagnosis
     - drill
     - encrypted_objects
     - etcd_access
@@ -69,6 +70,7 @@ action_groups:
     - timer
     - timer_check
     - topology
+    - units_info
     - user_data
     - witness
 plugin_routing:

@@ -103,10 +103,7 @@ class Pipeline:
         plan = _run_plan.current()
         if "preview_changes" not in plan.decided:
             raise _base.Refused("The run has no plan, because the stage preview has not come to its end. Correct the errors above.")
-        return [
-            *(change for change in _journal.changes(phase=_journal.PREVIEW) if change.host != _journal.CONTROL_NODE),
-            *(change for host, one in plan.preview.changes.hosts.items() for change in _plan_file.of_host_plan(host, one)),
-        ]
+        return _plan_file.previewed(plan)
 
     def _document(self, changes: Sequence[_journal.Change]) -> _plan_file.Document:
         plan = _run_plan.current()

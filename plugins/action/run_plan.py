@@ -132,7 +132,9 @@ class Run:
         return dataclasses.replace(plan, preview=dataclasses.replace(plan.preview, survey=self.unchanged(plan).survey))
 
     def preview_changes(self, plan: _model.Plan) -> _model.Plan:
-        changes = self.changes(dataclasses.replace(plan, survey=plan.preview.survey)).changes
+        # The playbook diagnose goes on without the hosts whose comparison has failed.
+        survey = _decide.without_unchanged(plan.preview.survey, set(_run_plan.view(self._task_vars)["run"]["failed"]))
+        changes = self.changes(dataclasses.replace(plan, survey=survey)).changes
         return dataclasses.replace(plan, preview=dataclasses.replace(plan.preview, changes=changes))
 
     def healing(self, plan: _model.Plan) -> _model.Plan:

@@ -278,7 +278,7 @@ class Oracle:
         changed = [*run.changed_hosts, *["pki"] * run.changed_pki, *[REMOTE] * (run.before.remote != run.after.remote)]
         if changed and is_refused:
             yield f"the run has changed {', '.join(changed)}, and has ended without any fault with {run.failure}"
-        if changed and (run.is_preview or run.step.verb in ("status", "history")):
+        if changed and (run.is_preview or run.step.verb in ("status", "history", "diagnose")):
             yield f"a run that only reads has changed {', '.join(changed)}"
         masters = run.after.listed(run.step.subject, "masters")
         if run.has_converged and not run.is_limited and (waiting := sorted(masters - run.after.ready - run.leaving)):

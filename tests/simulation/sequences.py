@@ -74,7 +74,12 @@ class _Writer:
 
     def _command(self) -> str:
         site = f"site{self._limit()}"
-        reading = ("status", "site --check", "drill", self._one("history", "maintain_etcd", "kubeconfig", "monitoring", "user_data"))
+        reading = (
+            "status",
+            "site --check",
+            "drill",
+            self._one("history", "maintain_etcd", "kubeconfig", "monitoring", "user_data", "diagnose"),
+        )
         rotating = ("rotate_keys", "rotate_ca rotate_only=etcd rotate_until=add", "rotate_ca rotate_only=kubernetes")
         return self._one(
             site, "backup", site, f"renew_certificates pki_renew=all{self._limit()}", self._one(*reading), self._one(*rotating)

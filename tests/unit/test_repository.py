@@ -124,6 +124,7 @@ CONTROL_NODE_PATHS = {
     "cluster_plan_json",
     "cluster_plan_markdown",
     "cluster_state_directory",
+    "diagnose_directory",
     "etcd_snapshot_destination",
     "monitoring_directory",
     "pki_admin_kubeconfig",

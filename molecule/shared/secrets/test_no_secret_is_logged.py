@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import subprocess
 import sys
@@ -13,8 +14,10 @@ import pytest
 from testinfra.host import Host
 
 from lab.inventory import MACHINE
+from tests.cluster.diagnosis import unpack
 from tests.cluster.hosts import run_parallel
 from tests.cluster.lab_command import ROOT
+from tests.cluster.playbook import assert_ok, run_playbook
 from tests.cluster.secrets import TEST_SECRET, control_node_secrets, host_secrets, search_files, search_patterns
 
 # The name of strings that the search must find. If they are missing, it did not search everything.
@@ -61,6 +64,20 @@ def test_hosts_log_no_secret(addresses: Mapping[str, str], search: Search) -> No
     fail_on_leaks(places)
     # The log shipper keeps copies of the journal, so other places can have the strings too.
     assert [name for name in addresses if ("journal: systemd-journald", EXPECTED) not in places[name]] == []
+
+
+def test_diagnosis_has_no_secret(inventory: Path, addresses: Mapping[str, str], search: Search, tmp_path: Path) -> None:
+    """It comes before the search in the output of runs, so that this includes its run."""
+    if os.environ.get("QUORATE_TEST_SHORT") and inventory.parent.name != "together":
+        pytest.skip("make test searches the archive of the scenario with the most secrets")
+    settings = json.dumps({"diagnose_hosts": [*addresses], "diagnose_directory": str(tmp_path)})
+    run = run_playbook("diagnose", f"--extra-vars={settings}", inventory=inventory)
+    if "No host has been contacted" in run.flat_output and "diagnose_" not in run.flat_output:
+        pytest.skip("the scenario has left an inventory that every playbook refuses")
+    assert_ok(run)
+    folder = unpack(tmp_path)
+    assert list(folder.glob("hosts/*/units.txt")), run.last_lines
+    fail_on_leaks({"archive": search(str(folder))})
 
 
 def test_runs_show_no_secret(search: Search, variables: Mapping[str, Mapping[str, Any]]) -> None:

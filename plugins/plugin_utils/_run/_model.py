@@ -181,6 +181,15 @@ class Removal:
 
 
 @dataclasses.dataclass(frozen=True)
+class Diagnosis:
+    """The hosts that the playbook diagnose asks after it has observed all."""
+
+    read: Hosts = ()  # for their units and journals
+    history: Hosts = ()
+    compare: Hosts = ()  # none if the checkout may be outdated
+
+
+@dataclasses.dataclass(frozen=True)
 class Preview:
     """The parts again for the stage preview, which compares everything before the first change. Without a plan file they have no hosts."""
 
@@ -202,6 +211,7 @@ class Plan:
     healing: Healing = Healing()
     replacement: Replacement = Replacement()
     removal: Removal = Removal()
+    diagnosis: Diagnosis = Diagnosis()
     preview: Preview = dataclasses.field(default_factory=Preview)
     decided: Sequence[str] = ()  # names of the parts that are decided
 
@@ -219,6 +229,7 @@ def parse(data: Mapping[str, Any]) -> Plan:
         healing=Healing(**data["healing"]),
         replacement=Replacement(**data["replacement"]),
         removal=Removal(**data["removal"]),
+        diagnosis=Diagnosis(**data["diagnosis"]),
         preview=Preview(_cluster(preview["cluster"]), Survey(**preview["survey"]), _changes(preview["changes"]), preview["is_approved"]),
         decided=data["decided"],
     )

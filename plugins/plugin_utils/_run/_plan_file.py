@@ -15,8 +15,10 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import UNCHANGED
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._journal import CLUSTER, Change, digest
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model
 
 FORMAT = "quorate.kubernetes.plan/1"
 DRIFT, NO_DRIFT, INCOMPLETE = "drift", "no_drift", "incomplete"
@@ -50,6 +52,14 @@ def of_host_plan(host: str, plan: HostPlan) -> list[Change]:
     return [
         *(Change(host, "member", name, action) for name, action in members.items() if action not in (UNCHANGED, "start", "restart")),
         *(Change(host, "node", "pods", action) for action, is_planned in steps.items() if is_planned),
+    ]
+
+
+def previewed(plan: _model.Plan) -> list[Change]:
+    """What the preview has found. Files of the control node are no drift."""
+    return [
+        *(change for change in _journal.changes(phase=_journal.PREVIEW) if change.host != _journal.CONTROL_NODE),
+        *(change for host, one in plan.preview.changes.hosts.items() for change in of_host_plan(host, one)),
     ]
 
 

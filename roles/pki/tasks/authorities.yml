@@ -12,3 +12,4 @@
     allow_workspace: "{{ pki_allow_workspace }}"
   # They are files of the control node. All hosts of the play get the fact.
   run_once: true
+  register: __pki_checked

@@ -146,6 +146,12 @@ class Machine:
     def history_info(self, given):
         return {"runs": [json.loads(path.read_text()) for path in sorted(claims.history(self.root).glob("*.json"))[-given["number"] :]]}
 
+    def units_info(self, _given):
+        """C(journal) in its state is that of each unit."""
+        journals = {name: self.state.get("journal", f"Started {name}.\n") for name in self.state["components"]}
+        units = [text for path, text in self.state["contents"].items() if path.endswith(".service")]
+        return {"units": "\n".join(["### Failed units", *units]), "journals": journals, "problems": []}
+
     def artifacts(self, given):
         self.state["artifacts"].update({one["path"]: one["sha256"] for one in given["files"]})
         self.state["artifacts"].update({one["path"]: f"link:{one['target']}" for one in given["symlinks"]})

@@ -127,6 +127,7 @@ CASES: dict[str, tuple[list[Any], list[Any]]] = {
     "pools_certificate_days": ([1, 365], [0, 366]),
     "pools_forget_after": ([0, 30, WEEK], [-1, 29]),
     "rotate_token_seconds": ([0, 3700], [-1]),
+    "diagnose_lines": ([1, 10_000], [0, 10_001]),
     "smoke_test_sample": ([2, 10], [1, 0]),
     "status_backup_days": ([1, 7], [0, -1]),
     "status_drill_days": ([0, 30], [-1]),

@@ -1,0 +1,38 @@
+---
+argument_specs:
+  main:
+    short_description: Write one archive about a cluster
+    version_added: 1.0.0
+    author: quorate.kubernetes contributors (@quorate)
+    description:
+      - Writes one archive about a cluster, for a bug report or a colleague. Changes nothing. The playbook C(diagnose) uses it.
+  inventory:
+    short_description: Variables to set in the inventory
+    description:
+      - The playbooks validate them before they contact a host. This entry point has no tasks.
+    options:
+      diagnose_hosts:
+        description:
+          - Hosts whose units and journals the archive gets, besides those in trouble.
+        type: list
+        elements: str
+        default: []
+      diagnose_lines:
+        description:
+          - Most lines of the journal of each unit. The archive gets at most 256 KiB of each.
+        type: int
+        default: 1000
+      diagnose_directory:
+        description:
+          - Folder on the control node for the archive. By default C(status) in the folder of the inventory.
+          - If Ansible would read the default folder as inventory, the archive goes to C(.status) beside it.
+        type: path
+      diagnose_pki_directory:
+        description:
+          - Folder of the CAs on the control node. By default that of the role pki.
+        type: path
+      diagnose_pki_passphrase:
+        description:
+          - Passphrase of the keys there. By default that of the role pki.
+        type: str
+        no_log: true

@@ -1,0 +1,11 @@
+---
+- name: Check the settings, choose the hosts, or write the archive
+  quorate.kubernetes.diagnosis:
+    state: "{{ __diagnose_state }}"
+    directory: "{{ diagnose_directory }}"
+    history_length: "{{ cluster_history_length | default(20) }}"
+    hosts: "{{ diagnose_hosts | quorate.kubernetes.as_list }}"
+    pki_directory: "{{ diagnose_pki_directory }}"
+    pki_passphrase: "{{ diagnose_pki_passphrase }}"
+  # One archive for all hosts.
+  run_once: true

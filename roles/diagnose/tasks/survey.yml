@@ -1,0 +1,27 @@
+---
+# These tasks work once for all hosts, so no rescue section could catch their errors.
+- name: Prepare the comparisons
+  # The archive lists the failure.
+  ignore_errors: true
+  block:
+    - name: Decide what follows from the observations
+      quorate.kubernetes.run_plan:
+        part: survey
+        identify: true
+      # One plan for all hosts.
+      run_once: true
+      register: __diagnose_survey
+
+    - name: Check the CAs
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.pki
+        tasks_from: authorities
+      when: __diagnose_survey is succeeded
+
+    - name: Compare the workers that are alike
+      quorate.kubernetes.run_plan:
+        part: preview_survey
+      when: __diagnose_survey is succeeded and __pki_checked is succeeded
+      # One plan for all hosts.
+      run_once: true
+      register: __diagnose_alike

@@ -1,0 +1,78 @@
+"""Which hosts an archive has, and what their answers can decide."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis._redaction import Redactor
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._diagnosis import _answers, _content, _secrets
+
+WORKERS = [f"w{number:04}" for number in range(2000)]
+
+
+def report(state, *findings):
+    return {"state": state, "findings": [{"state": one, "hosts": hosts} for one, hosts in findings]}
+
+
+@pytest.mark.parametrize(
+    ("found", "expected"),
+    [
+        pytest.param(report("healthy"), [], id="healthy"),
+        pytest.param(report("warning", ("warning", ["w1"])), ["w1"], id="warning"),
+        pytest.param(report("broken", ("broken", [])), ["m1", "m2"], id="no host is named"),
+        pytest.param(report("broken", ("warning", ["w1"]), ("broken", ["w2"])), ["w2", "w1", "m1", "m2"], id="broken first"),
+        pytest.param({}, ["m1", "m2"], id="no report"),
+        pytest.param(report("broken", ("broken", WORKERS), ("broken", ["x"])), [WORKERS[0], "x", *WORKERS[1:17], "m1", "m2"], id="large"),
+    ],
+)
+def test_hosts_in_trouble(found, expected):
+    assert _content.in_trouble(found, control_plane=["m1", "m2"])[: _content.MOST_HOSTS] == expected
+
+
+def test_answer_decides_no_path_and_no_terminal():
+    archive = _content.Archive(Redactor(["known value"]))
+    journals = {"../../status.json": "a", "/etc/passwd": "b", "kubelet": "\x1b]0;title\x07known \x1b[1mvalue\n"}
+    archive.add_host("../w1", _answers.parse({"units": "c", "journals": journals, "problems": []}), units=["kubelet"])
+    assert sorted(archive.files) == [f"hosts/%2E%2E%2Fw1/{name}" for name in ("kubelet.log", "others.log", "units.txt")]
+    assert archive.files["hosts/%2E%2E%2Fw1/kubelet.log"] == b"]0;title(secret)\n"
+
+
+@pytest.mark.parametrize(
+    "wrong",
+    [
+        {"units": None},
+        {"journals": {"a": 1}},
+        {"problems": "a"},
+        {"problems": ["a"] * 1000},
+        {"units": "a" * (_answers.MOST_CHARACTERS + 1)},
+    ],
+    ids=range(5),
+)
+def test_invalid_answer_is_dropped(wrong):
+    assert _answers.parse({"units": "", "journals": {}, "problems": [], **wrong}) == _answers.Answer(problems=[_answers.INVALID])
+
+
+def test_summary_of_a_large_cluster_is_short():
+    archive = _content.Archive(Redactor())
+    for name in WORKERS:
+        archive.lacks("all", f"no route to {name}", [name])
+    assert len(archive.summary()) == _content.MOST_REASONS + 2
+
+
+@pytest.mark.parametrize(
+    ("value", "is_secret"),
+    [
+        ("hunter2", True),
+        ({"type": "harmless", "access_key_id": "hunter2"}, True),
+        ({"a.example": {"username": "anna", "password": "hunter2", "mirrors": ["https://harmless"]}}, True),
+        ({"http": "http://anna:hunt%65r2@proxy:3128", "https": "http://harmless:3128", "no_proxy": ["harmless"]}, True),
+        ({"X-Scope": "Bearer hunter2"}, True),
+        ({"oidc-client-secret": "hunter2", "token-auth-file": "harmless"}, False),
+        ("https://anna:hunter2@harmless/mirror", False),
+        ([{"kind": "Secret", "metadata": {"name": "harmless"}, "data": {"a": "aHVudGVyMg==", "b": "!"}}], False),
+        ("kind: ConfigMap\ndata: {a: harmless}\n---\nkind: Secret\nstringData: {type: hunter2}\n---\nkind: Secret\n: [", False),
+    ],
+    ids=range(9),
+)
+def test_secrets_of_a_variable(value, is_secret):
+    assert Redactor(_secrets.of_value(value, is_secret=is_secret)).text("hunter2 harmless") == "(secret) harmless"
