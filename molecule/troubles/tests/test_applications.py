@@ -9,6 +9,7 @@ import time
 
 from tests.cluster.hosts import run_command
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
+from tests.cluster.wait import wait_until
 
 MASTERS = ("m1", "m2", "m3")
 NAME = "status-test"
@@ -73,3 +74,25 @@ def test_troubles_of_applications_are_named(inventory, hosts, api, kubectl, tmp_
     assert_unchanged(assert_ok(run))
     assert [one for one in found["findings"] if one["category"] != "backups"] == []
     assert (found["unchecked"], found["categories"]["admission"], found["categories"]["workloads"]) == ([], "healthy", "healthy")
+
+
+def test_node_under_pressure_is_named(inventory, api, kubectl, variables, tmp_path, report):
+    """It is memory, because under DiskPressure kubelet would delete the images of other tests."""
+
+    def is_tainted():
+        return "node.kubernetes.io/memory-pressure" in json.dumps(api.get("/api/v1/nodes/w2")["spec"])
+
+    config = variables["w2"]["workers_kubelet_config"]
+    tight = {"workers_kubelet_config": {**config, "evictionHard": {**config["evictionHard"], "memory.available": "99%"}}}
+    try:
+        assert_ok(run_playbook("site", "--limit=w2", f"--extra-vars={json.dumps(tight)}", inventory=inventory))
+        wait_until("the taint", is_tainted, within=60)
+        run, found = status(inventory, tmp_path)
+    finally:
+        assert_ok(run_playbook("site", "--limit=w2", inventory=inventory))
+        wait_until("the end of the taint", lambda: not is_tainted(), within=60)
+    [finding] = [one for one in found["findings"] if one["category"] == "nodes"]
+    report(finding["what"])
+    assert (run.code, finding["state"], finding["hosts"]) == (2, "broken", ["w2"])
+    assert finding["what"].startswith("w2 has MemoryPressure (KubeletHasInsufficientMemory")
+    assert "MemoryPressure" in kubectl(*shlex.split(finding["command"])[1:])
