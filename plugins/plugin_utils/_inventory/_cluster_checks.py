@@ -102,7 +102,7 @@ def _version_problems(inventory: Inventory) -> Iterator[Problem]:
     except _version.VersionError as error:
         kubernetes = None
         yield _problem("cluster_version", reason=f"{show(text)}: {error}", remedy=f"Choose a known version ({newest}), quoted")
-    overrides = inventory.setting("cluster_versions")
+    overrides = inventory.versions
     for package, version in sorted(overrides.items()):
         reason = _package_problem(package, version)
         if reason:
@@ -140,7 +140,7 @@ def _package_problem(package: str, version: Any) -> str:
         except _version.VersionError as error:
             return f"says etcd is {show(version)}: {error}"
     if not _version.PACKAGE.fullmatch(version):
-        return f"says {package} is {show(version)}, which is no version (without a leading v)"
+        return f"says {package} is {show(version)}, which is no version, such as 1.2.3"
     return ""
 
 

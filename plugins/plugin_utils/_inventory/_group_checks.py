@@ -51,7 +51,7 @@ def several_clusters(inventory: Inventory) -> list[Problem]:
     names = {
         name: hosts
         for name, hosts in inventory.values("cluster_name").items()
-        if masters.intersection(hosts) and workers.intersection(hosts)
+        if masters.intersection(hosts) and (workers.intersection(hosts) or _have_pools(inventory, hosts))
     }
     if len(names) < 2:
         return []
@@ -63,6 +63,10 @@ def several_clusters(inventory: Inventory) -> list[Problem]:
             remedy="Give each cluster an inventory folder of its own. If it is one cluster, set cluster_name in group_vars/all.yml only",
         )
     ]
+
+
+def _have_pools(inventory: Inventory, hosts: Sequence[str]) -> bool:
+    return any(inventory.of(host, "cluster_pools", {}) for host in hosts)
 
 
 def without_foreign_leaving(
@@ -113,11 +117,11 @@ def _group_problems(inventory: Inventory) -> Iterator[Problem]:
             what="there is no host in it, so there would be no API server",
             remedy="Put one host, or better three, into the group masters of the inventory",
         )
-    elif not inventory.workers:
+    elif not inventory.workers and not _have_pools(inventory, inventory.masters):
         yield Problem(
             place="group workers",
             what="there is no host in it, so no pod could run: masters take none unless they are workers too",
-            remedy="Put hosts into the group workers; for a cluster without hosts of their own, the masters",
+            remedy="Put hosts into the group workers; for a cluster without hosts of their own, the masters. Or set cluster_pools",
         )
     both = set(inventory.group("etcd")) & set(inventory.group("etcd_spares"))
     if both:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import functools
 import json
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional
 
@@ -120,6 +121,12 @@ class Inventory:
         was = {"etcd": self.members, "master": self.group("masters"), "worker": self.group("workers")}
         found = {host: tuple(kind for kind, hosts in was.items() if host in hosts) for host in self.group(LEAVING)}
         return {**{host: ("etcd",) for host in self.group(LEAVING_ETCD) if host in self.members}, **found}
+
+    @functools.cached_property
+    def versions(self) -> dict[str, Any]:
+        """cluster_versions without the v that the tags of most projects begin with."""
+        given = self.setting("cluster_versions").items()
+        return {package: re.sub(r"^v(?=[0-9])", "", version) if isinstance(version, str) else version for package, version in given}
 
     def of(self, host: str, name: str, default: Any) -> Any:
         """Value of a variable for a host."""

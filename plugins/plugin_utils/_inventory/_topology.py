@@ -77,7 +77,7 @@ def topology(
 ) -> Topology:
     """The topology of an inventory that has no errors. The other arguments become the fields of their names."""
     services = ipaddress.IPv4Network(inventory.setting("cluster_service_network"))
-    versions = _version.packages(_version.parse(inventory.setting("cluster_version")), inventory.setting("cluster_versions"))
+    versions = _version.packages(_version.parse(inventory.setting("cluster_version")), inventory.versions)
     programs = inventory.setting("cluster_binaries_directory")
     masters, etcd = inventory.masters, inventory.etcd
     unused_spares = set(inventory.etcd_spares).difference(masters, inventory.workers, etcd)

@@ -17,6 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import 
     _processes,
     _symptoms,
     _upkeep,
+    _workers,
     _workloads,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
@@ -81,6 +82,7 @@ CHECKS = (
         _nodes.pools,
         "Describe the node, or raise the maximum of the pool.",
     ),
+    Check("workers", "Has the cluster a worker?", _workers.exist, "Boot a machine with the user data of a pool."),
     Check("pod_network", "Do the pods of all nodes reach each other?", _pod_network.reach, "Open the firewall, then run `smoke_test`."),
     Check("network_policies", "Are the NetworkPolicies enforced?", _pod_network.policies, "Set `cluster_network_policy: enforce`."),
     Check(

@@ -6,6 +6,12 @@
     pki_passphrase: "{{ pools_pki_passphrase }}"
   register: __pools_read
 
+- name: Note that pods wait for a worker
+  quorate.kubernetes.summary:
+    next: [boot a machine with the file that the playbook user_data writes. Your pods stay Pending until a pool has a node.]
+    state: noted
+  when: not cluster_topology.workers and __pools_staying | length <= cluster_topology.masters | length
+
 - name: Give the nodes the labels and taints of their pools
   quorate.kubernetes.node:
     server: "{{ __pools_server }}"

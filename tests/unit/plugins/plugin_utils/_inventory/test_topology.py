@@ -395,3 +395,13 @@ def test_fact_has_its_type() -> None:
     found = fact(cluster_pools={"web": {"network": "10.0.1.0/24", "maximum": 20}})
     assert found["pools"]
     assert list(_observation_shape.of_type(Topology)("topology", found)) == []
+
+
+def test_each_version_may_begin_with_v() -> None:
+    versions = {"etcd": "3.7.3", "containerd": "2.4.2", "pause": "3.10"}
+    assert fact(cluster_versions={name: f"v{version}" for name, version in versions.items()}) == fact(cluster_versions=versions)
+
+
+def test_masters_with_pools_need_no_worker() -> None:
+    found = fact({"masters": ["m1"]}, cluster_pools={"web": {"network": "10.0.1.0/24", "maximum": 5}})
+    assert (found["workers"], found["hosts"]["m1"]["taints"]) == ([], [_topology.CONTROL_PLANE_TAINT])

@@ -338,6 +338,11 @@ def subnets(**silent: str) -> dict[str, Any]:
             id="pools",
         ),
         pytest.param(
+            {"wanted": {"pools": {"web": {"maximum": 1}}}, "workers": 0},
+            ["w nodes: the inventory has no worker and no machine has joined a pool, so pods stay Pending"],
+            id="only pools, without a machine",
+        ),
+        pytest.param(
             {
                 "hosts": {"w1": {"drift": (("flanneld", "its Node was deleted"), ("kubelet", "its Node was deleted"))}},
                 "api": {"nodes": {name: Node() for name in (*MASTERS, "w2", "w3")}},
