@@ -3,7 +3,7 @@
 # It checks that the archive decrypts the snapshot. With cluster_remote, both also go there.
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
-  vars: {__cluster_needs: etcd}
+  vars: {__cluster_needs: etcd, __cluster_saves_keys: true}
 
 - name: Save a snapshot of etcd, and the keys that open it
   import_playbook: stages/backup.yml

@@ -50,6 +50,9 @@ breaking_changes:
     value in the ``settings`` of the pool.
   - site, upgrade - a check writes no plan if a run would change more than its preview shows. A run that goes beyond ``cluster_plan_approved`` fails at its end.
   - all playbooks - ``--diff`` prints each difference once, and the files of new hosts only with ``-v``.
+  - >-
+    all playbooks - an empty value turns no guard off. A run refuses it for ``cluster_plan_approved``, ``artifacts_lock_file``, passphrases, ``--limit``, flags
+    of the collection and others. Write ``none`` or ``null`` as the error says, or leave the variable out.
   - roles - only ``cluster`` runs alone. The others fail and name the playbook to run.
   - all playbooks - a file or directory that is renamed as a backup is called ``PATH.backup-TIME`` instead of ``PATH.aside-TIME``.
 deprecated_features:

@@ -24,6 +24,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _flag_checks,
     _group_checks,
     _host_checks,
+    _network_checks,
     _other_tools,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS
@@ -63,12 +64,23 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "provisional": {"type": "bool", "default": False},
     "replaced": {"type": "dict", "default": {}},
     "run": {"type": "str", "default": ""},
+    "saves_keys": {"type": "bool", "default": False},
 }
 
 SECOND_PLAYBOOK = (
     "Another playbook of the collection has run in this call of ansible-playbook. This one would use its outdated facts. Nothing was changed. Call "
     "ansible-playbook once for each playbook."
 )
+EMPTY_LIMIT = Problem(
+    place="--limit",
+    what="it is empty, as from an environment variable that is not set. Ansible would take all hosts",
+    remedy="Name the hosts, or leave the option out",
+)
+
+
+def _has_empty_limit() -> bool:
+    limit = _ansible.command_line().get("subset")
+    return limit is not None and not limit.strip(", ")
 
 
 def _refusal(found: list[Problem], *, hosts: list[str], arguments: Mapping[str, Any]) -> dict[str, Any]:
@@ -96,16 +108,18 @@ class ActionModule(_base.LocalAction):
         refusal = functools.partial(_refusal, hosts=hosts, arguments=arguments)
         if too_many := _group_checks.size_problems(hosts):
             return refusal(too_many)
+        if arguments["lock"] and _has_empty_limit():
+            return refusal([EMPTY_LIMIT])
         # First, because all other checks would read the facts in place of the variables.
         if shadowing := _shadowing_facts.problems(task_vars["hostvars"], dict.fromkeys([*hosts, "localhost"])):
             return refusal(shadowing)
         variables = {host: _ansible.raw_variables(task_vars["hostvars"], host) for host in hosts}
         if _is_second(variables.values(), run=arguments["run"]):
             return {"failed": True, "msg": SECOND_PLAYBOOK}
-        read, beside, found = self._read(groups, variables=variables, task_vars=task_vars, again=bool(arguments["run"]))
+        read, beside, found = self._read(groups, variables=variables, task_vars=task_vars, arguments=arguments)
         folder, state_problems = _state_folder.of_state(read.settings, folder=beside)
         # Other problems would follow from these, and their remedies would be wrong.
-        found = found or state_problems or _group_checks.several_clusters(read.inventory)
+        found = found or state_problems or _state_folder.link_problems(read.settings) or _group_checks.several_clusters(read.inventory)
         remote, remote_warnings, found = ({}, [], found) if found else _remote_state.fetch(read, folder=folder)
         if found:
             return refusal(found)
@@ -146,7 +160,7 @@ class ActionModule(_base.LocalAction):
         if not found:
             found += _pool_settings.problems(inventory, templar=self._templar, task_vars=task_vars, folder=beside, check=check)
         _deprecated_variables.warn(settings.given.values())
-        warnings = [*remote_warnings, *read.warnings, *_flag_checks.warnings(inventory)]
+        warnings = [*remote_warnings, *read.warnings, *_flag_checks.warnings(inventory), *_network_checks.warnings(inventory)]
         result = {"warnings": warnings[:SHOWN_PROBLEMS]} if warnings else {}
         if found:
             return {**result, **refusal(found)}
@@ -168,13 +182,22 @@ class ActionModule(_base.LocalAction):
         return {**result, "topology": fact, "converted": converted}
 
     def _read(
-        self, groups: Mapping[str, list[str]], *, variables: Mapping[str, Mapping[str, Any]], task_vars: Mapping[str, Any], again: bool
+        self,
+        groups: Mapping[str, list[str]],
+        *,
+        variables: Mapping[str, Mapping[str, Any]],
+        task_vars: Mapping[str, Any],
+        arguments: Mapping[str, Any],
     ) -> tuple[_reader.Read, str, list[Problem]]:
         """The variables, the folder of the inventory, and the problems that make all other checks pointless."""
         sources = task_vars.get("ansible_inventory_sources") or []
         folders = {host: _state_folder.of_host(own, templar=self._templar) for host, own in variables.items()}
         folder, found = _state_folder.find(folders, groups=groups, sources=sources)
-        reader = _reader.Reader(templar=self._templar, task_vars=task_vars, of_play=_ansible.play_names(self), again=again)
+        # The timer that renews certificates, and most members of a team, do without this secret.
+        unneeded = () if arguments["saves_keys"] else ("pki_archive_passphrase",)
+        reader = _reader.Reader(
+            templar=self._templar, task_vars=task_vars, of_play=_ansible.play_names(self), again=bool(arguments["run"]), unneeded=unneeded
+        )
         read = reader.read(groups, variables=variables, folder=folder)
         if not folder:
             folder, found = _state_folder.from_settings(read.settings)

@@ -102,6 +102,11 @@ options:
       - ID of the run, if it already has one. Facts that were collected with this ID stay valid.
     type: str
     default: ""
+  saves_keys:
+    description:
+      - Whether this run saves an archive of the keys. The module then refuses an empty C(pki_archive_passphrase).
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""

@@ -25,11 +25,17 @@ def scalar(value: Any) -> str:
     return str(value)
 
 
+def flag_value(value: Any) -> str:
+    """Like L(scalar), but 800 for 800.0, which a division gives and Go refuses for a whole number."""
+    text = scalar(value)
+    return text.removesuffix(".0") if re.fullmatch(r"-?[0-9]+\.0", text) else text
+
+
 def unit_arguments(flags: Mapping[str, Any]) -> str:
     """Format flags as continuation lines of ExecStart in a systemd unit, sorted by name. Flags without a value are left out."""
     lines = []
     for name in sorted(flags, key=str):
-        value = "" if flags[name] is None else scalar(flags[name])
+        value = "" if flags[name] is None else flag_value(flags[name])
         if not value:
             continue
         argument = f"--{name}={value}"

@@ -14,7 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _duratio
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import network, node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.module_utils._settings import merge
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import scalar
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import flag_value, scalar
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _label_checks, _network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import KUBERNETES, Inventory
 
@@ -107,7 +107,7 @@ class _Host:
 
     def flags(self, variable: str) -> dict[str, str]:
         """The flags that the inventory adds or changes, as the unit has them."""
-        return {name: scalar(value) for name, value in (self.given(variable) or {}).items() if value is not None and scalar(value)}
+        return {name: flag_value(value) for name, value in (self.given(variable) or {}).items() if value is not None and scalar(value)}
 
     def keeps(self, variable: str, flag: str) -> bool:
         """Whether the inventory leaves a flag of the collection in the unit."""
@@ -236,7 +236,9 @@ def _controllers(host: _Host) -> Findings:
         yield from _unreachable(variable, port=flags.get("secure-port"), usual=HEALTH_PORTS[variable], address=flags.get("bind-address"))
     for place, flags in _elections(host):
         lease, renewal = flags["leader-elect-lease-duration"], flags["leader-elect-renew-deadline"]
-        if flags["leader-elect"] != "false" and _duration.seconds(lease) <= _duration.seconds(renewal):
+        # Another check finds a duration without a unit.
+        are_durations = all(_duration.PATTERN.fullmatch(text.lstrip("+-")) for text in (lease, renewal))
+        if flags["leader-elect"] != "false" and are_durations and _duration.seconds(lease) <= _duration.seconds(renewal):
             yield (
                 f"with {place}, the lease of the leader ({show(lease)}) is not longer than its renew deadline ({show(renewal)})",
                 "Set both, and make the lease the longer one",

@@ -10,7 +10,8 @@ import re
 from collections.abc import Iterator, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import address, address_problem, ipv6_address, ipv6_network, network
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import scalar
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import NONE, Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import PODS_IPV6, SERVICES_IPV6, plugin_of
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import Findings
@@ -20,6 +21,7 @@ UNICAST = (ipaddress.IPv6Network("2000::/3"), ipaddress.IPv6Network("fc00::/7"))
 SERVICE_PREFIXES = range(64, 125)
 NODE_PREFIX, MOST_NODE_BITS = 64, 16  # of the controller manager
 CONTROLLERS, VIRTUAL = "masters_controller_manager_flags", "cluster_api_virtual_address"
+DUAL_STACK = f"For dual stack, give a new cluster {PODS_IPV6} and {SERVICES_IPV6}, and no flags for it"
 
 FLAGS_WITH_BOTH_FAMILIES = {
     "masters_api_server_flags": ("service-cluster-ip-range",),
@@ -42,9 +44,38 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     networks = {name: parsed for name, text in given.items() if (parsed := ipv6_network(text))}
     owners: dict[ipaddress.IPv6Address, str] = {}
     for node in inventory.nodes if networks else ():
-        found = [*_node_address(inventory, node, networks=networks, owners=owners), *_node_settings(inventory, node)]
+        found = [
+            *_node_address(inventory, node, networks=networks, owners=owners),
+            *_node_settings(inventory, node, services=networks.get(SERVICES_IPV6)),
+        ]
         found += plugin.dual_stack_problems(inventory, node)
         yield from (Problem(hosts=(node,), what=what, remedy=remedy) for what, remedy in found)
+    if inventory.is_new:
+        yield from (Problem(hosts=(node,), what=what, remedy=DUAL_STACK) for node, what in _ipv6_by_flags(inventory))
+
+
+def warnings(inventory: Inventory) -> list[str]:
+    """Settings that have no effect without another one. A running cluster may have dual stack by flags alone, and cannot change that."""
+    found = [] if inventory.is_new else sorted({f"{what}. The collection does not manage it." for _node, what in _ipv6_by_flags(inventory)})
+    if not inventory.setting(PODS_IPV6) and (nodes := [node for node in inventory.nodes if inventory.of(node, "node_address_ipv6", "")]):
+        found.append(f"node_address_ipv6 of {show_hosts(nodes)} has no effect, because the cluster has only IPv4. {DUAL_STACK}.")
+    if inventory.setting("cluster_api_virtual_router_id") and not inventory.setting(VIRTUAL):
+        found.append(f"cluster_api_virtual_router_id has no effect, because {VIRTUAL} is not set.")
+    return found
+
+
+def _flags_with_networks(inventory: Inventory, node: str) -> Iterator[tuple[str, str, list[str]]]:
+    """The variable, the name and the values of each flag of a node that has one value for each family."""
+    for variable, names in FLAGS_WITH_BOTH_FAMILIES.items():
+        flags = inventory.of(node, variable, {})
+        yield from ((variable, name, [one.strip() for one in scalar(flags[name]).split(",")]) for name in names if name in flags)
+
+
+def _ipv6_by_flags(inventory: Inventory) -> Iterator[tuple[str, str]]:
+    for node in () if any(map(inventory.setting, SUGGESTED)) else inventory.nodes:
+        for variable, name, values in _flags_with_networks(inventory, node):
+            if any(":" in value for value in values):
+                yield node, f"{name} in {variable} has IPv6, but {PODS_IPV6} is not set"
 
 
 def _choice(inventory: Inventory) -> Findings:
@@ -56,7 +87,7 @@ def _choice(inventory: Inventory) -> Findings:
             f"cluster_kube_proxy is false, but {plugin} does not replace kube-proxy, so no Service would work",
             f"{remedy} cluster_kube_proxy",
         )
-    for name in ("addons_network_objects", "addons_network_text"):
+    for name in ("addons_network_files", "addons_network_objects", "addons_network_text"):
         if any(inventory.of(master, name, None) for master in inventory.masters):
             yield f"{name} would have no effect, because cluster_network is {plugin}", f"{remedy} {name}"
 
@@ -135,11 +166,14 @@ def _node_address(
         yield "node_address_ipv6 is in none of node_firewall_networks", "Add the IPv6 network of the nodes there"
 
 
-def _node_settings(inventory: Inventory, node: str) -> Findings:
-    for variable, names in FLAGS_WITH_BOTH_FAMILIES.items():
-        flags = inventory.of(node, variable, {})
-        for name in names:
-            if name in flags and ":" not in str(flags[name]):
-                yield f"{name} in {variable} lacks IPv6, but the cluster is dual-stack", "Remove the flag"
+def _node_settings(inventory: Inventory, node: str, *, services: ipaddress.IPv6Network | None) -> Findings:
+    for variable, name, values in _flags_with_networks(inventory, node):
+        given = ipv6_network(values[-1]) if name == "service-cluster-ip-range" else None
+        if not any(":" in value for value in values):
+            yield f"{name} in {variable} lacks IPv6, but the cluster is dual-stack", "Remove the flag"
+        elif ":" in values[0]:
+            yield f"{name} in {variable} begins with IPv6, but the certificates and the other components have IPv4 first", "Remove the flag"
+        elif given and services and given.network_address != services.network_address:
+            yield f"{name} in {variable} has {given}, but DNS has its address in {services}", f"Remove the flag, and set {SERVICES_IPV6}"
     if inventory.of(node, CONTROLLERS, {}).get("node-cidr-mask-size"):
         yield f"{CONTROLLERS} has node-cidr-mask-size, which Kubernetes refuses with dual stack", "Rename it to node-cidr-mask-size-ipv4"

@@ -39,9 +39,12 @@ VARIABLES = _by_name(
         "cluster_api_endpoint": "apiserver_endpoint apiserver_loadbalancer_domain_name control_plane_endpoint loadbalancer_apiserver",
         "cluster_api_names": "MASTER_CERT_HOSTS apiserver_cert_extra_sans supplementary_addresses_in_ssl_keys",
         "cluster_api_port": "SECURE_PORT apiserver_port kube_apiserver_port",
+        "cluster_api_virtual_address": "kube_vip_address",
         "cluster_domain": "CLUSTER_DNS_DOMAIN cluster_dns_domain",
+        "cluster_kube_proxy": "kube_proxy_remove",
         "cluster_name": "CLUSTER_NAME k8s_cluster_name kubernetes_cluster_name",
         "cluster_network": "CLUSTER_NETWORK kube_network_plugin",
+        "cluster_network_policy": "enable_network_policy",
         "cluster_pod_network_ipv6": "enable_dual_stack_networks ipv6_stack",
         "cluster_pod_network": "CLUSTER_CIDR cluster_cidr cluster_pod_cidr cluster_pod_subnet k8s_pod_network kube_pods_subnet "
         "kubernetes_pod_network pod_cidr pod_network pod_network_cidr pod_subnet",
@@ -87,7 +90,7 @@ HARMLESS = _by_name(
         "110": "MAX_PODS kubelet_max_pods",
         "24": "NODE_CIDR_LEN kube_network_node_prefix",
         "30000-32767": "NODE_PORT_RANGE kube_apiserver_node_port_range",
-        "false": "enable_dual_stack_networks ipv6_stack",
+        "false": "enable_dual_stack_networks enable_network_policy ipv6_stack kube_proxy_remove",
         "flannel": "CLUSTER_NETWORK kube_network_plugin",
         "podman": "container_runtime",
     }
@@ -140,6 +143,8 @@ def _is_harmless(inventory: Inventory, host: str, *, name: str, value: Any) -> b
     """Whether the cluster is as this setting asks."""
     if name in ("k8s_nodename", "kube_override_hostname"):
         return node_name(str(value)) == node_name(host)
+    if name == "kube_vip_address":
+        return str(inventory.of(host, "cluster_api_endpoint", "")).rpartition(":")[0] == value
     if name == "api_endpoint":
         return any(value in (master, inventory.connection(master), inventory.address(master)) for master in inventory.masters)
     ours = VARIABLES.get(name) or COMMON_VARIABLES.get(name, "")

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import ast
 import json
+import operator
 import re
 from typing import Any
 
@@ -47,6 +48,19 @@ def as_mapping(value: Any) -> Any:
     if (not text.startswith("{") and text) or not isinstance(parsed, dict):
         return value
     return parsed if size_problem(parsed) or not _is_misread(parsed) else value
+
+
+def whole_numbers(value: Any) -> Any:
+    """A value with 800 in place of each 800.0, which is what a division gives. The same object if it has none."""
+    if isinstance(value, float):
+        return int(value) if value.is_integer() else value
+    if not isinstance(value, (dict, list)):
+        return value
+    given = list(value.values()) if isinstance(value, dict) else value
+    items = [whole_numbers(item) for item in given]
+    if all(map(operator.is_, items, given)):
+        return value
+    return dict(zip(value, items)) if isinstance(value, dict) else items
 
 
 def _is_misread(value: Any) -> bool:

@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import dataclasses
 import fnmatch
+import re
 from collections.abc import Iterable, Mapping
 from typing import Any, Callable, Optional
 
@@ -21,14 +22,20 @@ from ansible.module_utils.parsing.convert_bool import BOOLEANS, boolean
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import closest, distance
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values, _variable_rules
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _empty_values, _text_values, _variable_rules
 
 # Variables that the collection sets during a run. This includes facts, which Ansible also makes variables by default.
 RUNTIME_NAMES = ("cluster_topology", "*_plan", "pki_authorities")
 FOREIGN = "cluster_foreign_variables"
 
 # For these variables null does not mean the default. It turns a file off, like the empty text.
-NULL_IS_NONE = ("artifacts_lock_file", "etcd_restore_path", "etcd_snapshot_destination", "node_firewall_networks", "status_directory")
+NULL_IS_NONE = ("etcd_restore_path", "etcd_snapshot_destination", "node_firewall_networks", "status_directory")
+
+# The programs that get these settings refuse 800.0 for a whole number. Kubernetes accepts it in its configuration files.
+NEED_WHOLE_NUMBERS = re.compile(r"container_runtime_config|flannel_(backend|network|cni_config)|node_(sysctls|journald_config)")
+
+# They differ from the name of a role by one letter, but are no misspellings.
+WORDS = ("clutter", "remote", "states")
 
 TYPES = {
     "str": "text",
@@ -61,16 +68,25 @@ class Declared:
         return self.specs[name].get("default")
 
     def means_default(self, name: str, value: Any) -> bool:
-        """Whether a value is empty, and so stands for the default. An empty text is a value of its own where it can be one."""
-        if name not in self.specs or not (value is None or (isinstance(value, str) and not value)):
+        """Whether a value is empty, and so stands for the default. An empty text is a value of its own where the specification says so."""
+        if name not in self.specs or not _empty_values.is_empty(value):
             return False
         spec = self.specs[name]
         if value is None:
             return name not in NULL_IS_NONE
-        if spec.get("type", "str") not in ("str", "path", "raw") or spec.get("choices"):
+        if name.startswith("cluster_") or spec.get("type", "str") not in ("str", "path", "raw"):
             return True
-        is_needed = name.startswith("cluster_") or name.endswith(("_template", "_image", "pki_directory"))
-        return is_needed or any(_variable_rules.reasons(name, value))
+        return spec.get("default") not in ("", []) and (bool(value) or not _empty_values.says(spec, _empty_values.HAS_MEANING))
+
+    def meant(self, name: str, value: Any) -> Any:
+        """A value as the roles have to get it: empty for C(none), and 800 for 800.0. The same object if nothing differs."""
+        spec = self.specs[name]
+        if _empty_values.is_off(value, spec):
+            return ""
+        # Before ansible-core 2.19, a number that a template computes is a text.
+        if spec.get("type") == "int" and isinstance(value, str) and re.fullmatch(r"[0-9]+\.0", value):
+            return value.removesuffix(".0")
+        return _text_values.whole_numbers(value) if spec.get("type") == "int" or NEED_WHOLE_NUMBERS.fullmatch(name) else value
 
 
 def declared(specifications: Mapping[str, Mapping[str, Any]]) -> Declared:
@@ -88,7 +104,7 @@ def declared(specifications: Mapping[str, Mapping[str, Any]]) -> Declared:
 class Checked:
     """The valid variables of each host, converted to their type, and the problems with all others.
 
-    C(doubtful) are unknown names that start like ours, but are not close to one of them.
+    C(doubtful) are unknown names that start like ours or resemble one of them, but may well belong to something else.
     """
 
     values: Mapping[str, Mapping[str, Any]]
@@ -103,12 +119,14 @@ def check(hosts: Mapping[str, Mapping[str, Any]], *, known: Declared) -> Checked
     # Hosts share the values of their groups, so each is checked once.
     results: dict[tuple[str, int], tuple[Any, list[str]]] = {}
     others: dict[tuple[str, tuple[str, ...]], list[str]] = {}
+    samples: dict[str, Any] = {}
     for host, variables in hosts.items():
         fitting = values.setdefault(host, {})
         foreign = foreign_patterns(variables, known=known)
         for name, value in variables.items():
             if name not in known.specs:
                 others.setdefault((name, foreign), []).append(host)
+                samples[name] = value
                 continue
             if (name, id(value)) not in results:
                 results[name, id(value)] = _checked(name, value, known=known)
@@ -118,9 +136,9 @@ def check(hosts: Mapping[str, Mapping[str, Any]], *, known: Declared) -> Checked
             problems += [_wrong(name, reason=reason, host=host) for reason in reasons]
     doubtful = set()
     for (name, foreign), names in others.items():
-        if problem := unknown(name, known=known, foreign=foreign):
+        if problem := unknown(name, known=known, foreign=foreign, value=samples[name]):
             problems.append(dataclasses.replace(problem, hosts=tuple(names)))
-        elif name.startswith(known.prefixes) and not is_foreign(name, foreign):
+        elif not is_foreign(name, foreign) and (name.startswith(known.prefixes) or resembled(name, known=known)):
             doubtful.add(name)
     return Checked(values=values, problems=tuple(problems), doubtful=tuple(sorted(doubtful)))
 
@@ -148,10 +166,10 @@ def _wrong(name: str, *, reason: str, host: str) -> Problem:
     return Problem(what=f"{name}{reason}", remedy=f"Correct {name}; the page of its role tells what it may be", hosts=(host,))
 
 
-def unknown(name: str, *, known: Declared, foreign: Iterable[str] = ()) -> Optional[Problem]:
+def unknown(name: str, *, known: Declared, foreign: Iterable[str] = (), value: Any = None) -> Optional[Problem]:
     """The problem with a variable that no role declares. None unless it is likely a misspelling of one that they do."""
-    meant = "" if is_foreign(name, foreign) else _meant(name, known=known)
-    if not meant:
+    meant = "" if is_foreign(name, foreign) else resembled(name, known=known)
+    if not meant or _has_own_prefix(name, meant) or _has_other_type(value, spec=known.specs[meant]):
         return None
     return Problem(
         what=f"{show(name)[1:-1]} is no variable of quorate.kubernetes and would have no effect",
@@ -159,8 +177,26 @@ def unknown(name: str, *, known: Declared, foreign: Iterable[str] = ()) -> Optio
     )
 
 
-def _meant(name: str, *, known: Declared) -> str:
-    words = name.lower().replace("-", "_").split("_")
+def _has_own_prefix(name: str, meant: str) -> bool:
+    """Whether a short name starts with a word of its own, as remote_hosts and worker_batch do. Most letters make another word of a short one."""
+    first, *rest = _words(name)
+    ours = _words(meant)[0]
+    is_word = len(ours) < 6 or first in WORDS or first.rstrip("sd") == ours.rstrip("sd")
+    return len(rest) < 2 and is_word and sorted(first) != sorted(ours)
+
+
+def _has_other_type(value: Any, *, spec: Mapping[str, Any]) -> bool:
+    """Whether a value cannot be meant for a number or a switch. So cluster_site: paris is no misspelling of cluster_size."""
+    return value is not None and spec.get("type") in ("int", "float", "bool") and _CONVERSIONS[spec["type"]](value, spec) is _UNFIT
+
+
+def _words(name: str) -> list[str]:
+    return name.lower().replace("-", "_").split("_")
+
+
+def resembled(name: str, *, known: Declared) -> str:
+    """The variable of the roles that another name resembles; empty if there is none."""
+    words = _words(name)
     if not any(distance(words[0], role.split("_")[0]) <= 1 for role in known.roles if abs(len(words[0]) - len(role.split("_")[0])) <= 1):
         return ""
     written = "_".join(words)
@@ -188,13 +224,15 @@ def coerce(value: Any, *, spec: Mapping[str, Any]) -> Any:
         raise VariableError(" has no value (null)")
     wanted = spec.get("type", "str")
     result = _CONVERSIONS.get(wanted, _as_it_is)(value, spec)
+    choices = spec.get("choices") or ()
+    if result is _UNFIT and choices and wanted == "str":
+        result = value  # YAML reads on and no as truth values
     if result is _UNFIT:
         shown = "(secret)" if spec.get("no_log") else show(value)
         hint = (
             f", such as {SAMPLES[wanted]}. With -e, quote a value that has spaces" if wanted in SAMPLES and isinstance(value, str) else ""
         )
         raise VariableError(f" is {shown}, but {TYPES[wanted]} is needed{hint}")
-    choices = spec.get("choices") or ()
     wrong = [item for item in (result if wanted == "list" else [result]) if choices and item not in choices]
     if wrong:
         raise VariableError(f" is {show(wrong[0])}, but only {', '.join(str(choice) for choice in choices)} are possible")

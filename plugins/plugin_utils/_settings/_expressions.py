@@ -85,6 +85,13 @@ def internal_names() -> frozenset[str]:
     return frozenset(_of_roles()).difference(role_defaults())
 
 
+@functools.cache
+def own_flags(variable: str) -> frozenset[str]:
+    """The flags that a role sets in every cluster, and that this variable is merged over."""
+    layers = (_of_roles().get(name, {}) for name in (f"__{variable}", f"__{variable.partition('_')[0]}_tls_flags"))
+    return frozenset(name for layer in layers for name, value in layer.items() if " else " not in str(value))
+
+
 def read_roles() -> None:
     """For the top of an action plugin. Ansible imports it before it forks, so the roles are then read once, and not in each task."""
     known()
@@ -182,7 +189,7 @@ class Evaluator:
         value = self.evaluate(self._variables.get(name)).value
         if value == OMIT or known().means_default(name, value):
             return self._render(self._with_defaults, _of_roles()[name])
-        return _variables.coerce(value, spec=known().specs[name])
+        return _variables.coerce(known().meant(name, value), spec=known().specs[name])
 
     @staticmethod
     def _render(templar: Any, expression: Any) -> Any:

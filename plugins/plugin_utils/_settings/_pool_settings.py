@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network, _pool_checks, _variables
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _empty_values, _network, _pool_checks, _variables
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _value_checks
@@ -78,15 +78,14 @@ def problems(
 
 def _misplaced(settings: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     known = _expressions.known()
-    for name in settings:
+    for name, value in settings.items():
         if name not in known.specs:
-            meant = _variables.unknown(name, known=known)
-            yield (
-                f"settings has {show(name)}, which is no variable of quorate.kubernetes",
-                meant.remedy.partition(" If it")[0] if meant else "",
-            )
+            meant = _variables.resembled(name, known=known)
+            yield f"settings has {show(name)}, which is no variable of quorate.kubernetes", meant and f"Did you mean {meant}?"
         elif name in NOT_FOR_POOLS or not OF_MACHINES.fullmatch(name):
             yield f"settings has {name}, which would have no effect there", NOT_FOR_POOLS.get(name, "Set it in group_vars/all.yml")
+        elif problem := _empty_values.problem(name, value, spec=known.specs[name], is_literal=False):
+            yield problem
 
 
 def given_names(machine: _expressions.Evaluator) -> list[str]:
@@ -105,4 +104,4 @@ def _values(machine: _expressions.Evaluator) -> tuple[dict[str, Any], dict[str, 
             if not any(fact in str(error) for fact in ("cluster_topology", "host_observation")):
                 unknown[name] = str(error)
     empty = {name for name, value in values.items() if value == _expressions.OMIT or _expressions.known().means_default(name, value)}
-    return {name: value for name, value in values.items() if name not in empty}, unknown
+    return {name: _expressions.known().meant(name, value) for name, value in values.items() if name not in empty}, unknown

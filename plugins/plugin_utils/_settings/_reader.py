@@ -12,16 +12,24 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _other_tools, _text_values, _variables
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _empty_values, _other_tools, _text_values, _variables
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _shadowing_facts, _value_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import (
+    _expressions,
+    _shadowing_facts,
+    _ungathered_facts,
+    _value_checks,
+)
 
 CLUSTER_PREFIX = "cluster_"  # variables of this prefix have one value for the whole cluster
 CONNECTIONS = ("ansible_host", "ansible_ssh_host")
 
 # Facts that are collected later. A variable that needs one cannot be computed yet, which is no error.
 LATER_FACTS = ("cluster_topology", "host_observation")
+
+# An error of such an expression names a file or an environment variable, and no secret.
+ONLY_A_LOOKUP = re.compile(r"""\{\{ *lookup\(['"](ansible\.builtin\.)?(file|env)['"][^{}]*\}\}\s*""")
 
 # Roles read these variables only from the topology.
 IN_TOPOLOGY = re.compile(r"cluster_\w+|node_(address|address_ipv6|ignores_network_policy|name|labels|taints|zone|region|metrics|logs)")
@@ -63,20 +71,24 @@ class _Host:
     converted: list[str] = dataclasses.field(default_factory=list)
     of_other_tools: dict[str, Any] = dataclasses.field(default_factory=dict)
     problems: list[tuple[str, str]] = dataclasses.field(default_factory=list)
+    warnings: list[str] = dataclasses.field(default_factory=list)
     connection: str = ""
 
 
 class Reader:
     """Reads the variables of hosts that belong to the collection."""
 
-    def __init__(self, *, templar: Any, task_vars: Mapping[str, Any], of_play: Collection[str], again: bool = False) -> None:
+    def __init__(
+        self, *, templar: Any, task_vars: Mapping[str, Any], of_play: Collection[str], again: bool = False, unneeded: Collection[str] = ()
+    ) -> None:
         """Nothing is read yet.
 
         Args:
             templar: that of the task.
             task_vars: the variables of the task.
             of_play: the names of the variables that the play and the task define.
-            again: whether to ignore variables that no role declares. Earlier tasks of this run may have registered them.
+            again: whether this run has read them before. Its tasks may have registered other variables since, and have converted these.
+            unneeded: variables that may be empty, because this run does not need them.
         """
         self._known = _expressions.known()
         self._templar = templar
@@ -84,6 +96,7 @@ class Reader:
         self._hostvars = task_vars["hostvars"]
         self._of_play = of_play
         self._again = again
+        self._unneeded = unneeded
         # Hosts share the values of their groups. Each is kept with its result, so that its ID is not used again.
         self._seen: dict[int, tuple[Any, str, _expressions.Value | None]] = {}
 
@@ -98,7 +111,6 @@ class Reader:
         checked = _variables.check({name: host.values for name, host in found.items()}, known=self._known)
         defaults = {name: self._known.default(name) for name in self._known.specs}
         problems = [Problem(what=what, remedy=remedy, hosts=(name,)) for name, host in found.items() for what, remedy in host.problems]
-        doubt = f"quorate.kubernetes has no variable {show_hosts(checked.doubtful)}. Correct the name, or add it to {_variables.FOREIGN}."
         return Read(
             inventory=Inventory(
                 groups=groups,
@@ -113,8 +125,14 @@ class Reader:
             converted={name: host.converted for name, host in found.items() if host.converted},
             of_other_tools={name: host.of_other_tools for name, host in found.items()},
             problems=[*problems, *checked.problems],
-            warnings=[doubt] if checked.doubtful else [],
+            warnings=[*self._doubt(checked.doubtful), *sorted({warning for host in found.values() for warning in host.warnings})],
         )
+
+    def _doubt(self, names: Collection[str]) -> Iterator[str]:
+        if names:
+            similar = set(filter(None, (_variables.resembled(name, known=self._known) for name in names)))
+            hint = f" It has {show_hosts(similar)}." if similar else ""
+            yield f"quorate.kubernetes has no variable {show_hosts(names)}.{hint} Correct the name, or add it to {_variables.FOREIGN}."
 
     def _play(self) -> tuple[dict[str, Any], dict[str, Any]]:
         """What the task adds to the variables of all hosts: variables that the inventory wins over, and those that win over it."""
@@ -163,7 +181,8 @@ class Reader:
             if variable in self._known.specs or variable in facts or variable.startswith("ansible_") or is_result:
                 continue
             if not _other_tools.is_setting(variable, groups=raw.get("group_names", ())):
-                host.values[variable] = None  # keep the name, because it can be a misspelled variable of a role
+                # It can be a misspelled variable of a role.
+                host.values[variable] = value if isinstance(value, str) and _expressions.is_plain(value) else None
             elif not _variables.is_foreign(variable, foreign) and not self._size_problem(value):
                 try:
                     host.of_other_tools[variable] = self._evaluate(value, evaluator).value
@@ -172,27 +191,53 @@ class Reader:
 
     def _variable(self, host: _Host, name: str, raw: Any, *, evaluator: _expressions.Evaluator, context: Mapping[str, Any]) -> None:
         host.given.add(name)
-        if reason := self._size_problem(raw):
-            host.problems.append((f"{name} {reason}", "Look for a mistake in its indentation or its aliases. See docs/howto/inventory.md"))
+        if (result := self._computed(host, name, raw, evaluator=evaluator, context=context)) is None:
             return
-        try:
-            result = self._evaluate(raw, evaluator)
-        except _expressions.ExpressionError as error:
-            host.problems += _not_computed(name, str(error), expression=raw, context=context)
-            return
-        empty = result.value == _expressions.OMIT or self._known.means_default(name, result.value)
+        value = self._known.meant(name, result.value)
+        empty = value == _expressions.OMIT or self._known.means_default(name, result.value)
         if empty:
             host.given.remove(name)
         else:
-            host.values[name] = result.value
+            host.values[name] = value
         kind = self._known.specs[name].get("type")
-        text = isinstance(result.value, str) and kind in ("list", "dict", "bool")
-        if IN_TOPOLOGY.fullmatch(name) or not (empty or text or result.differs):
+        text = isinstance(value, str) and kind in ("list", "dict", "bool")
+        if IN_TOPOLOGY.fullmatch(name) or not (empty or text or result.differs or value is not result.value):
             return
         if name not in SET_BY_PLAYBOOKS and name not in _ansible.extra_names(self._hostvars):
             host.converted.append(name)
+        elif value is not result.value:
+            remedy = "Set it in the inventory" if value == "" else "Write whole numbers without a point, or use the filter int"
+            host.problems.append((f"{name} has to be converted for the roles, but cannot be, because {_why_fixed(name)}", remedy))
         elif not self._roles_convert(name, result):
             host.problems.append(_not_converted(name, empty=empty, differs=result.differs))
+
+    def _computed(
+        self, host: _Host, name: str, raw: Any, *, evaluator: _expressions.Evaluator, context: Mapping[str, Any]
+    ) -> _expressions.Value | None:
+        """None if a value is refused, or can be computed only later."""
+        spec = self._known.specs[name]
+        _raw, too_large, literal = self._look_at(raw)
+        try:
+            result = None if too_large else literal or evaluator.evaluate(raw)
+        except _expressions.ExpressionError as error:
+            host.problems += _not_computed(name, str(error), expression=raw, context=context, is_secret=bool(spec.get("no_log")))
+            return None
+        if result is None or (not literal and (too_large := _text_values.size_problem(result.value))):
+            host.problems.append(
+                (f"{name} {too_large}", "Look for a mistake in its indentation or its aliases. See docs/howto/inventory.md")
+            )
+            return None
+        if self._again or name in self._unneeded:
+            return result
+        is_literal = bool(literal) and (raw is None or name not in _ansible.extra_names(self._hostvars))
+        if problem := _empty_values.problem(name, result.value, spec=spec, is_literal=is_literal):
+            host.problems.append(problem)
+            return None
+        if not literal and (facts := _ungathered_facts.missing(raw, variables=context)):
+            host.warnings.append(
+                f"{name} asks for {', '.join(facts)}, but the playbooks gather no facts. So it has the value for a host without them. Write it out."
+            )
+        return result
 
     def _roles_convert(self, name: str, result: _expressions.Value) -> bool:
         """Whether the roles read a value correctly that cannot be replaced for them. They parse lists and mappings with filters."""
@@ -221,7 +266,10 @@ class Reader:
         return self._seen[id(value)]
 
 
-def _not_computed(name: str, reason: str, *, expression: Any, context: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+def _not_computed(
+    name: str, reason: str, *, expression: Any, context: Mapping[str, Any], is_secret: bool = False
+) -> Iterator[tuple[str, str]]:
+    shown = _without_text(reason) if is_secret and not ONLY_A_LOOKUP.fullmatch(_text(expression)) else reason
     if any(fact in reason for fact in LATER_FACTS):
         if IN_TOPOLOGY.fullmatch(name):
             yield f"{name} cannot be computed, because it is needed before {' and '.join(LATER_FACTS)} exist", "Use other variables in it"
@@ -229,17 +277,28 @@ def _not_computed(name: str, reason: str, *, expression: Any, context: Mapping[s
         derived = (
             "Leave node_address out, and the run derives the address. Or write it out" if name == "node_address" else "Write the value out"
         )
-        yield f"{name} cannot be computed, because it uses a fact, and the playbooks gather no facts: {reason}", derived
+        yield f"{name} cannot be computed, because it uses a fact, and the playbooks gather no facts: {shown}", derived
     else:
-        yield f"{name} cannot be computed: {reason}", f"Correct the expression in {name}, or define what it uses"
+        remedy = f"Correct the expression in {name}, or define what it uses. To keep double braces as text, write !unsafe before the value"
+        yield f"{name} cannot be computed: {shown}", remedy
+
+
+def _without_text(reason: str) -> str:
+    """Ansible may quote the whole value in an error. Only the name of an undefined variable is safe to show."""
+    names = re.findall(r"'\w+' is undefined", reason)
+    return names[-1] if names else "its error is not shown, because it may quote a secret"
 
 
 def _text(expression: Any) -> str:
     return expression if isinstance(expression, str) else ""
 
 
+def _why_fixed(name: str) -> str:
+    return "playbooks set it too" if name in SET_BY_PLAYBOOKS else "Ansible lets nothing replace an extra variable (-e)"
+
+
 def _not_converted(name: str, *, empty: bool, differs: bool) -> tuple[str, str]:
-    why = "playbooks set it too" if name in SET_BY_PLAYBOOKS else "Ansible lets nothing replace an extra variable (-e)"
+    why = _why_fixed(name)
     if empty:
         return f"{name} is empty, but cannot get its default, because {why}", f"Leave {name} out"
     if differs:

@@ -87,7 +87,33 @@ def of_state(settings: _value_checks.Settings, *, folder: str) -> tuple[str, lis
         move = f"Move them: {shlex.join(['mv', *(os.path.join(folder, name) for name in left), chosen])}"
         remedy = f"Both folders have {', '.join(both)}. Keep what is right in {chosen}, and move the rest away" if both else move
         return folder, [Problem(place="all hosts", what=what, remedy=remedy)]
-    return os.path.normpath(chosen), []
+    if not _passes_link(chosen):
+        return os.path.normpath(chosen), []
+    real, former = os.path.realpath(chosen), os.path.normpath(chosen)
+    if used := [os.path.join(former, name) for name in STATE if Path(former, name).exists()]:
+        what = f"{VARIABLE} is {chosen}, which is {real} because of a symbolic link, but earlier runs have used {former}"
+        return folder, [
+            Problem(place="all hosts", what=what, remedy=f"Set it to {former}, or move the files: {shlex.join(['mv', *used, real])}")
+        ]
+    return real, []
+
+
+def _passes_link(path: str) -> bool:
+    """Whether two dots follow a symbolic link in a path. Then the kernel finds another file than a program that shortens the path."""
+    return ".." in Path(path).parts and os.path.realpath(path) != os.path.realpath(os.path.normpath(path))
+
+
+def link_problems(settings: _value_checks.Settings) -> list[Problem]:
+    """Paths of keys that could mean two places."""
+    return [
+        Problem(
+            place="all hosts",
+            what=f"{name} is {path}, whose .. follows a symbolic link. So it could be {os.path.abspath(path)} or {os.path.realpath(path)}",
+            remedy="Write the path without .., and choose the one that has the files",
+        )
+        for name in ("pki_directory", "pki_archive_directory", "pki_admin_kubeconfig")
+        if _passes_link(path := _chosen(settings, name))
+    ]
 
 
 def _chosen(settings: _value_checks.Settings, variable: str) -> str:

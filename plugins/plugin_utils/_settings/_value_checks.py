@@ -17,6 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _container_runtime
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variables import Declared
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _program_settings
 
 TEMPLATE = "_template"
 UNIT_TEMPLATES = "node_unit_templates"
@@ -66,6 +67,7 @@ def problems(
     yield from _template_problems(settings, has_template)
     yield from _hook_problems(settings, tasks_problem)
     yield from _unit_problems(settings)
+    yield from _program_problems(settings)
     for plugin in _network.PLUGINS.values():
         yield from plugin.value_problems(settings.together, pods=pods)
     for host, values in settings.together(RUNTIME):
@@ -79,7 +81,7 @@ def problems(
         if what:
             yield Problem(what=what, remedy="Name resources, such as secrets or configmaps. Use *.* for all", hosts=(host,))
     for host, values in settings.together(("masters_api_server_flags",)):
-        if not values["masters_api_server_flags"].get(ENCRYPTION_FLAG, True):
+        if values["masters_api_server_flags"].get(ENCRYPTION_FLAG, True) in (None, False, [], {}):
             yield Problem(
                 what=f"masters_api_server_flags removes {ENCRYPTION_FLAG}, but without it API servers cannot read encrypted Secrets",
                 remedy="Keep the flag. To stop encrypting, set masters_encryption to false",
@@ -90,6 +92,17 @@ def problems(
         directory = os.path.expanduser(os.path.expandvars(source["directory"]))
         found = _artifacts_plan.source_problems(source, is_folder=not installs or os.path.isdir(directory))
         yield from (Problem(what=what, remedy=remedy, hosts=(host,)) for what, remedy in found)
+
+
+def _program_problems(settings: Settings) -> Iterator[Problem]:
+    # Hosts share the values of their groups, so each is checked once.
+    found: dict[tuple[str, int], list[tuple[str, str]]] = {}
+    for host, values in settings.values.items():
+        for name, value in values.items():
+            if isinstance(value, Mapping):
+                if (name, id(value)) not in found:
+                    found[name, id(value)] = list(_program_settings.problems(name, value))
+                yield from (Problem(what=what, remedy=remedy, hosts=(host,)) for what, remedy in found[name, id(value)])
 
 
 def _imports_archives(settings: Settings, host: str) -> bool:

@@ -50,6 +50,7 @@ argument_specs:
           - It has the format of C(sha256sum).
           - A missing file is added when it is used for the first time.
           - By default C(artifacts.lock.txt) in the folder of the inventory.
+          - V(none) turns it off. An empty value is refused.
         type: str
       artifacts_accept_unpinned:
         description:

@@ -129,6 +129,7 @@ cluster_foreign_variables:
 # No settings: the playbooks of the collection pass these parameters to the role.
 __cluster_playbook: {}  # what the playbook says about itself, see the module topology
 __cluster_installs: false  # whether the playbook installs programs. Others do not need their folder
+__cluster_saves_keys: false  # whether it saves an archive of the keys. Others do not need its passphrase
 __cluster_lock: true  # false: other runs may work on the cluster meanwhile
 __cluster_needs: ""  # the kind of host that a playbook works on, if it has no plan that is verified
 __cluster_observes: ""  # the stage observe sets the kind of host that it needs

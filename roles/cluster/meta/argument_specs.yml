@@ -48,6 +48,7 @@ argument_specs:
       cluster_remote:
         description:
           - A folder that rclone reaches, such as C(BUCKET/production). It keeps the CAs, keys, records and backups of the cluster. See docs/howto/remote.md.
+          - V(none) turns it off. An empty value from an expression or from C(-e) is refused.
         type: str
         default: ''
       cluster_remote_settings:
@@ -174,13 +175,16 @@ argument_specs:
         type: path
         default: ''
       cluster_plan_fail_on_drift:
-        description: Whether C(site --check) and C(upgrade --check) fail, unless they have compared all hosts and a run would change nothing.
+        description:
+          - Whether C(site --check) and C(upgrade --check) fail, unless they have compared all hosts and a run would change nothing.
+          - An empty value is refused.
         type: bool
         default: false
       cluster_plan_approved:
         description:
           - A file that O(cluster_plan_json) has written. C(site) and C(upgrade) stop before the first change if their plan is another one.
-          - Other playbooks ignore it. Empty for none.
+          - Other playbooks ignore it.
+          - V(none) turns it off. An empty value is refused.
         type: path
         default: ''
       cluster_cloud_provider:
@@ -232,6 +236,7 @@ argument_specs:
         description:
           - Whether kube-network-policies enforces NetworkPolicies. See docs/howto/network-policies.md.
           - With auto it does beside flannel, if all kernels supported it when the cluster was built. It does not in older clusters.
+          - An empty value is refused.
         type: str
         choices: [auto, enforce, external, none]
         default: auto

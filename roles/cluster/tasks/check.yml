@@ -2,6 +2,7 @@
 - name: Check the inventory and all variables
   quorate.kubernetes.topology:
     installs: "{{ __cluster_installs }}"
+    saves_keys: "{{ __cluster_saves_keys }}"
     expelled: "{{ __cluster_expelled }}"
     # The stage observe finds the addresses that the inventory lacks. Playbooks without it need them now.
     addresses: "{{ __cluster_addresses }}"

@@ -41,6 +41,7 @@ argument_specs:
       drill_user:
         description:
           - User of the control node that the timer runs as. By default that of the backup timer.
+          - An empty value is refused.
         type: str
       drill_arguments:
         description:
@@ -50,4 +51,5 @@ argument_specs:
       drill_failure_unit:
         description:
           - A unit that systemd starts if a drill of the timer fails. By default that of the backup timer.
+          - Empty for none.
         type: str

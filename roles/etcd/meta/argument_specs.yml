@@ -80,6 +80,7 @@ argument_specs:
         description:
           - When each member saves a snapshot, as C(OnCalendar) of systemd, such as V(daily) or V(*-*-* 02:00). Empty for never.
           - By default V(daily), unless C(pki/scale.json) lacks C(snapshots).
+          - V(none) turns it off. An empty value from an expression or from C(-e) is refused.
         type: str
       etcd_snapshot_randomized_delay:
         description:
@@ -104,7 +105,8 @@ argument_specs:
       etcd_snapshot_destination:
         description:
           - Folder on the control node to which snapshots are copied. They contain every Secret of the cluster.
-          - If it is empty, nothing is copied. By default C(snapshots) in the folder of the inventory.
+          - Empty for no copy. By default C(snapshots) in the folder of the inventory.
+          - V(none) turns it off. An empty value from an expression or from C(-e) is refused.
         type: path
       etcd_snapshot_destination_keep:
         description:

@@ -78,4 +78,5 @@ argument_specs:
         description:
           - User that runs the watcher. By default the user who installs it.
           - The user needs the SSH keys, and write access to the folder of the inventory.
+          - An empty value is refused.
         type: str

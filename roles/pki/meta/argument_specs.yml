@@ -17,6 +17,7 @@ argument_specs:
       pki_passphrase:
         description:
           - Passphrase that encrypts the keys in O(pki_directory). At least 16 characters. Keep it in a vault.
+          - An empty value is refused.
         type: str
         no_log: true
         default: ''
@@ -54,6 +55,7 @@ argument_specs:
       pki_renewal_user:
         description:
           - User that runs the renewal, with access to the SSH keys and the inventory. By default the user who installs the timer.
+          - An empty value is refused.
         type: str
         default: '{{ lookup(''ansible.builtin.env'', ''USER'', default=''root'') or ''root'' }}'
       pki_renewal_arguments:
@@ -95,6 +97,7 @@ argument_specs:
       pki_backup_user:
         description:
           - User that runs the backup. By default O(pki_renewal_user).
+          - An empty value is refused.
         type: str
       pki_backup_arguments:
         description:
@@ -104,6 +107,7 @@ argument_specs:
       pki_backup_failure_unit:
         description:
           - Unit that systemd starts if a backup fails. By default O(pki_renewal_failure_unit).
+          - Empty for none.
         type: str
       pki_backup_unit_template:
         description:
@@ -146,6 +150,7 @@ argument_specs:
       pki_admin_kubeconfig:
         description:
           - Kubeconfig of the administrator on the control node. By default in the folder of the inventory.
+          - Empty for none.
         type: path
         default: '{{ cluster_topology.directory }}/admin.kubeconfig'
       pki_admin_name:
@@ -189,6 +194,7 @@ argument_specs:
       pki_user_role:
         description:
           - ClusterRole that O(pki_user) gets in O(pki_user_namespace).
+          - An empty value is refused.
         type: str
         default: edit
       pki_archive_directory:
@@ -205,6 +211,7 @@ argument_specs:
       pki_archive_passphrase:
         description:
           - Passphrase of the archives. By default O(pki_passphrase). Keep it in another place than the archives.
+          - An empty value is refused by C(backup), C(rotate_ca) and C(rotate_keys). Empty for none in other playbooks.
         type: str
         no_log: true
         default: '{{ pki_passphrase }}'

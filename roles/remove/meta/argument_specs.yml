@@ -26,6 +26,7 @@ argument_specs:
         description:
           - Whether an attacker may have the keys of the hosts in O(remove_hosts).
           - Then the hosts are not contacted, and API servers refuse their certificates until they expire.
+          - An empty value is refused.
         type: bool
         default: false
       remove_pki_directory:
@@ -52,6 +53,7 @@ argument_specs:
       remove_drain_emptydir:
         description:
           - Whether to evict pods with C(emptyDir) volumes. The data in these volumes is lost.
+          - An empty value is refused.
         type: bool
         default: true
       remove_drain_unmanaged:

@@ -16,12 +16,14 @@ argument_specs:
           - What to rotate, as a list or separated by commas. Set it for one run only, as an extra variable.
           - For C(rotate_ca) C(kubernetes), C(etcd), C(front_proxy) and C(pools). For C(rotate_keys) C(service_account) and C(encryption).
           - By default all of them.
+          - An empty value is refused.
         type: raw
         default: []
       rotate_until:
         description:
           - Last stage of this run. V(add) creates the new ones, V(use) uses them, and V(drop) no longer accepts the old ones.
           - Run the playbook again to continue.
+          - An empty value is refused.
         type: str
         choices:
           - add

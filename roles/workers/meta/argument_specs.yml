@@ -68,6 +68,7 @@ argument_specs:
       workers_drain:
         description:
           - Whether to drain a running node before it is changed. In the playbooks C(upgrade) and C(reboot), C(upgrade_drain) decides it.
+          - An empty value is refused.
         type: bool
         default: false
       workers_drain_timeout:
@@ -78,6 +79,7 @@ argument_specs:
       workers_drain_emptydir:
         description:
           - Whether to evict pods with C(emptyDir) volumes. The data in these volumes is lost.
+          - An empty value is refused.
         type: bool
         default: true
       workers_drain_unmanaged:

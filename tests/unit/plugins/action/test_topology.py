@@ -16,6 +16,7 @@ import pytest
 import yaml
 
 import ansible_collections.quorate.kubernetes.plugins.action.topology as action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _empty_values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
@@ -525,7 +526,8 @@ def test_roles_read_the_text_of_extra_variables(playbook: Playbook) -> None:
 def test_every_empty_variable_has_its_default_in_the_roles(playbook: Playbook) -> None:
     known = _expressions.known()
     set_by_playbooks = ("artifacts_state", "pki_renew_before_days", "upgrade_minor")
-    names = [name for name in known.specs if known.means_default(name, None) and name not in set_by_playbooks]
+    refused = [name for name, spec in known.specs.items() if _empty_values.problem(name, None, spec=spec, is_literal=True)]
+    names = [name for name in known.specs if known.means_default(name, None) and name not in (*set_by_playbooks, *refused)]
     from_topology = ("node_address", "node_name", "node_labels", "node_taints", "node_zone", "node_region", "node_metrics", "node_logs")
     from_topology += ("node_address_ipv6", "node_ignores_network_policy")
     read = {name: name for name in names if not name.startswith("cluster_") and name not in from_topology}
@@ -637,3 +639,55 @@ def test_a_refusal_of_found_addresses_does_not_deny_that_hosts_were_read(playboo
     run = playbook.run({"masters": {"hosts": {"m1": {}}}, "workers": {"hosts": {"w1": {}}}}, playbook=CHECK + again)
     assert_refused(run, "all hosts: m1, w1 have the same address")
     assert ("only been read" in run.output, "No host has been contacted" in run.output) == (True, False)
+
+
+def test_empty_guards_and_misread_values_are_refused(playbook: Playbook, tmp_path: Path) -> None:
+    unset = "{{ lookup('ansible.builtin.env', 'QUORATE_NOT_SET') }}"
+    given = {
+        **dict.fromkeys(("pki_passphrase", "etcd_snapshot_destination"), unset),
+        "masters_api_server_flags": {"authorization-config": unset, "event-ttl": "{{ 60 * 60 }}"},
+        "flannel_network": "{{ ('{\"a\": ' * 70 ~ 1 ~ '}' * 70) | from_json }}",
+        "pki_archive_passphrase": "s3cr3t {{ nothing }}",
+        "kube_vip_address": "192.0.2.100",
+    }
+    files = {"inventory/hosts": f"{INI}[all:vars]\ncluster_network=None\n", "inventory/group_vars/all.json": json.dumps(given)}
+    run = playbook.run(write(tmp_path, files), "-e", "cluster_plan_approved=", "-e", "artifacts_lock_file=null")
+    assert_refused(
+        run,
+        *(f"all hosts: {name} is empty" for name in ("pki_passphrase", "etcd_snapshot_destination", "cluster_plan_approved")),
+        "all hosts: authorization-config in masters_api_server_flags is empty",
+        "all hosts: event-ttl in masters_api_server_flags is .?3600.?, but a duration",
+        "all hosts: flannel_network is nested more than 64 levels",
+        "all hosts: pki_archive_passphrase cannot be computed: 'nothing' is undefined",
+        "all hosts: kube_vip_address is a setting of another installer",
+        "all hosts: cluster_network is null",
+        'all hosts: artifacts_lock_file is the text "null"',
+    )
+
+
+def test_backup_refuses_an_empty_passphrase(playbook: Playbook) -> None:
+    run = playbook.run(GOOD, "-e", "pki_archive_passphrase=", playbook="- import_playbook: quorate.kubernetes.backup")
+    assert_refused(run, "all hosts: pki_archive_passphrase is empty")
+
+
+def test_empty_limit_is_refused(playbook: Playbook) -> None:
+    assert_refused(playbook.run(GOOD, "--limit="), "--limit: it is empty")
+
+
+def test_roles_get_what_is_meant(playbook: Playbook) -> None:
+    given = {
+        "artifacts_lock_file": "none",
+        "pki_passphrase": "{{ omit }}",
+        "pki_archive_passphrase": "",
+        "etcd_quota_bytes": "{{ 2**33 / 2 }}",
+        "node_sysctls": {"a.b": 2.0},
+        "node_zone": "{{ ansible_facts.zone | default('a') }}",
+        "worker_batch": 3,
+    }
+    values = {name: f"{name} | string" for name in ("artifacts_lock_file", "etcd_quota_bytes", "node_sysctls")}
+    play = showing({**values, "approved": "cluster_topology.pipeline.approved"}, roles=[])
+    run = playbook.run({**GOOD, "all": {"vars": given}}, "-e", "cluster_plan_approved=none", playbook=play)
+    assert run.code == 0, run.output
+    assert run.topologies["m1"] == {"approved": "", "artifacts_lock_file": "", "etcd_quota_bytes": str(2**32), "node_sysctls": "{'a.b': 2}"}
+    output = " ".join(run.output.split())
+    assert ("node_zone asks for ansible_facts.zone" in output, "worker_batch. It has workers_batch." in output) == (True, True)

@@ -68,6 +68,8 @@ def test_contradiction(variables: dict[str, Any], expected: str) -> None:
     "variables",
     [
         {},
+        {CONTROLLERS: {"leader-elect-lease-duration": 60, "leader-elect-renew-deadline": 40}},  # another check asks for a unit
+        {API_SERVER: {"secure-port": 6443.0}},
         {API_SERVER: {"oidc-issuer-url": "https://a", "authentication-config": None}},
         {API_SERVER: {"oidc-issuer-url": None, "secure-port": 6443, "disable-admission-plugins": "DefaultStorageClass"}},
         {API_SERVER: {"anonymous-auth": True}, "masters_authentication_config": {"anonymous": None}},

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import dataclasses
+
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network_checks, _topology
 from tests.unit.plugins.plugin_utils._inventory.test_topology import fact, inventory
 
 DUAL = {
@@ -45,6 +47,8 @@ def test_dual_stack_adds_a_family_and_changes_no_other_value():
         ({"node_firewall_networks": ["192.0.2.0/24"]}, "Add the IPv6 network"),
         ({"masters_controller_manager_flags": {"node-cidr-mask-size": 25}}, "node-cidr-mask-size-ipv4"),
         ({"masters_controller_manager_flags": {"cluster-cidr": "10.244.0.0/16"}}, "lacks IPv6"),
+        ({"masters_api_server_flags": {"service-cluster-ip-range": "fd00:10:96::/112,10.96.0.0/16"}}, "begins with IPv6"),
+        ({"masters_api_server_flags": {"service-cluster-ip-range": ["10.96.0.0/16", "fd00:20::/112"]}}, "DNS has its address"),
         ({"flannel_backend": {"Type": "ipip"}}, "has no IPv6"),
         ({"flannel_network": {"EnableIPv6": False}}, "Take EnableIPv6 out"),
         ({"cluster_pools": {"web": {"network": "198.51.100.0/24", "maximum": 2}}}, "pools get no IPv6"),
@@ -59,3 +63,16 @@ def test_dual_stack_adds_a_family_and_changes_no_other_value():
 def test_each_mistake_gets_one_error(settings, words):
     [error] = {f"{one.what}. {one.remedy}" for one in _topology.problems(inventory(**{**DUAL, **settings}))}
     assert words in error
+
+
+def test_dual_stack_by_flags_is_refused_only_for_a_new_cluster():
+    running = inventory(masters_controller_manager_flags={"cluster-cidr": "10.244.0.0/16,fd00:10:244::/56"})
+    assert (list(_network_checks.problems(running)), len(_network_checks.warnings(running))) == ([], 1)
+    [remedy] = {one.remedy for one in _network_checks.problems(dataclasses.replace(running, is_new=True))}
+    assert "cluster_pod_network_ipv6" in remedy
+
+
+@pytest.mark.parametrize("settings", [{"node_address_ipv6": "2001:db8::12"}, {"cluster_api_virtual_router_id": 7}], ids=str)
+def test_setting_without_effect_gives_a_warning(settings):
+    assert [line.split()[0] for line in _network_checks.warnings(inventory(**settings))] == [*settings]
+    assert _network_checks.warnings(inventory(**DUAL)) == []

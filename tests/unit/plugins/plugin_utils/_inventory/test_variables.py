@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _variables
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 KNOWN = _variables.declared(
     {
@@ -214,9 +215,11 @@ def test_invalid_list_of_foreign_variables_is_reported() -> None:
         ("masters_encryption", {"type": "bool"}, False, False),
         ("etcd_data_directory", {"type": "path"}, "", True),
         ("pki_directory", {"type": "path"}, "", True),
-        ("workers_network_ready_path", {"type": "path"}, "", False),
+        ("workers_network_ready_path", {"type": "path", "description": ["Empty for no wait."]}, "", False),
         ("status_directory", {"type": "path"}, None, False),
-        ("etcd_snapshot_destination", {"type": "path"}, "", False),
+        ("etcd_snapshot_destination", {"type": "path", "description": "Empty for no copy."}, "", False),
+        ("pki_archive_directory", {"type": "path"}, "", True),
+        ("node_features", {"type": "list"}, " ", True),
     ],
 )
 def test_empty_values_that_mean_the_default(name: str, spec: dict[str, Any], value: Any, *, expected: bool) -> None:
@@ -226,3 +229,39 @@ def test_empty_values_that_mean_the_default(name: str, spec: dict[str, Any], val
 def test_a_word_of_its_own_is_no_abbreviation() -> None:
     known = _variables.Declared(specs={"reboot_timeout": {}}, roles=("reboot",))
     assert [_variables.unknown(name, known=known) is None for name in ("reboot_time", "reboot_timeo")] == [True, False]
+
+
+@pytest.mark.parametrize(
+    ("names", "is_error"),
+    [
+        ("remote_hosts worker_batch nodes_labels real_mode head_mode artifact_directory pool_batch cluster_site rebooted_all", False),
+        ("clustr_version clutser_name ndoe_labels node_lables ectd_flags master_api_server_flags cluster_verison pki_dir", True),
+    ],
+)
+def test_name_of_a_company_is_no_error(names: str, *, is_error: bool) -> None:
+    found = _variables.check({"m1": dict.fromkeys(names.split(), "paris")}, known=_expressions.known())
+    assert {problem.what.split()[0] for problem in found.problems} == set(names.split() if is_error else ())
+
+
+def test_truth_value_for_a_choice_is_answered_with_the_choices() -> None:
+    with pytest.raises(_variables.VariableError, match="is true, but only auto, enforce"):
+        _variables.coerce(True, spec=_expressions.known().specs["cluster_network_policy"])
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "meant"),
+    [
+        ("etcd_quota_bytes", 2**33 / 2, 2**32),
+        ("etcd_quota_bytes", "800.0", "800"),
+        ("etcd_quota_bytes", 1.5, 1.5),
+        ("node_sysctls", {"a": 1024.0, "b": "1.0"}, {"a": 1024, "b": "1.0"}),
+        ("container_runtime_config", {"a": [{"b": 3.0, "c": 0.5, "d": True}]}, {"a": [{"b": 3, "c": 0.5, "d": True}]}),
+        # It works, and another file would restart kubelet.
+        ("workers_kubelet_config", {"maxPods": 110.0}, {"maxPods": 110.0}),
+        ("artifacts_lock_file", "none", ""),
+        ("node_zone", "none", "none"),
+    ],
+)
+def test_value_for_the_roles(name: str, value: Any, meant: Any) -> None:
+    found = _expressions.known().meant(name, value)
+    assert (repr(found), found is value) == (repr(meant), repr(meant) == repr(value))

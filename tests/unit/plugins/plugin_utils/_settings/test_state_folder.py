@@ -38,3 +38,16 @@ def test_hosts_need_the_same_pki_directory(on_master: str, count: int) -> None:
     values = {"m1": {"pki_directory": on_master}, "w1": {}}
     settings = Settings(values=values, given=values, known=Declared(specs={"pki_directory": {}}, roles=("pki",)))
     assert len(_state_folder.authority_problems(settings, folder="/srv/i")) == count
+
+
+def test_two_dots_after_a_link_lead_where_the_kernel_goes(tmp_path: Path) -> None:
+    for name in ("inventory", "state", "deploy"):
+        (tmp_path / name).mkdir()
+    (link := tmp_path / "deploy/current").symlink_to("../inventory")
+    values = {"m1": {"cluster_state_directory": f"{link}/../state", "pki_directory": f"{link}/../pki"}}
+    settings = Settings(values=values, given=values, known=Declared(specs={}, roles=()))
+    assert _state_folder.of_state(settings, folder=str(link)) == (str(tmp_path / "state"), [])
+    assert [problem.what.split()[0] for problem in _state_folder.link_problems(settings)] == ["pki_directory"]
+    (tmp_path / "deploy/state/pki").mkdir(parents=True)
+    [problem] = _state_folder.of_state(settings, folder=str(link))[1]
+    assert problem.remedy.endswith(f"mv {tmp_path}/deploy/state/pki {tmp_path}/state")

@@ -1,0 +1,88 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: finds values in flags and configurations that a program would refuse, or that would turn a guard off."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import flag_value
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _empty_values
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
+
+Findings = Iterator[tuple[str, str]]
+"""What is wrong, and the remedy."""
+
+CONFIGURATIONS = ("masters_scheduler_config", "workers_kubelet_config", "workers_kube_proxy_config")
+
+# Kubernetes and etcd name their durations like this. A test compares it with the help of the programs.
+DURATION_FLAG = re.compile(
+    r".*-(backoff|deadline|delay|duration|frequency|interval|max-wait|period|stabilization|time|timeout|ttl)"
+    r"|conntrack-(tcp|udp)-timeout-.*|service-account-max-token-expiration"
+)
+DURATION_KEY = re.compile(r"\w+(Deadline|Duration|Frequency|GCAge|Interval|Period|PeriodCriticalPods|TTL|Timeout)")
+NO_DURATIONS = (
+    *("auth-token-ttl", "election-timeout", "heartbeat-interval"),
+    *("disable-force-detach-on-timeout", "eviction-max-pod-grace-period", "eviction-soft-grace-period", "min-request-timeout"),
+    *("args", "evictionMaxPodGracePeriod", "featureGates", "flushFrequency"),
+)
+
+
+def is_duration_flag(name: str) -> bool:
+    return name not in NO_DURATIONS and DURATION_FLAG.fullmatch(name) is not None
+
+
+def problems(variable: str, value: Any) -> Findings:
+    """The errors in the value of a variable that has its type."""
+    if variable.endswith("_flags"):
+        yield from _flags(variable, value)
+    elif variable in CONFIGURATIONS:
+        yield from _configuration(variable, value)
+    elif variable == "artifacts_extra":
+        yield from _verification(variable, value)
+
+
+def _flags(variable: str, flags: Mapping[str, Any]) -> Findings:
+    for name, value in flags.items():
+        place = f"{name} in {variable}"
+        if value is None:
+            continue
+        if isinstance(value, list) and None in value:
+            yield f"{place} has an item without a value, which would become the text None", "Take the item out"
+        elif not flag_value(value):
+            if _empty_values.is_empty(value) and name in _expressions.own_flags(variable):
+                yield f"{place} is empty, which would remove a flag that the collection sets", "Give it a value. To remove it, write null"
+        elif is_duration_flag(name):
+            yield from _duration_problem(place, flag_value(value))
+
+
+def _configuration(place: str, value: Any, *, is_duration: bool = False) -> Findings:
+    if isinstance(value, Mapping):
+        for key, item in value.items():
+            if key not in NO_DURATIONS:
+                yield from _configuration(f"{place}.{key}", item, is_duration=is_duration or bool(DURATION_KEY.fullmatch(str(key))))
+    elif isinstance(value, list):
+        for number, item in enumerate(value):
+            yield from _configuration(f"{place}[{number}]", item)
+    elif is_duration and value is not None:
+        yield from _duration_problem(place, value)
+
+
+def _duration_problem(place: str, value: Any) -> Findings:
+    if not (isinstance(value, str) and _duration.PATTERN.fullmatch(re.sub(r"^[+-]", "", value))):
+        example = f"{text}s" if (text := flag_value(value)).isdigit() else "1h30m"
+        yield f"{place} is {show(value)}, but a duration with a unit is needed", f"Write it with ms, s, m or h, such as {example}"
+
+
+def _verification(place: str, entries: Mapping[str, Any]) -> Findings:
+    """Any value of C(official) that Python takes for false turns the check of the official digest off."""
+    for key, value in entries.items():
+        if isinstance(value, Mapping):
+            yield from _verification(f"{place}.{key}", value)
+        elif key == "official" and not isinstance(value, bool):
+            yield f"{place}.{key} is {show(value)}, but true or false is needed", "Write it out, without quotes"

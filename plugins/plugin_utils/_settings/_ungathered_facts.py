@@ -1,0 +1,50 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: finds the facts that a variable asks for, and that the host does not have. The filter default would hide that."""
+
+from __future__ import annotations
+
+import functools
+import re
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+EXPRESSION = re.compile(r"\{\{.*?\}\}|\{%.*?%\}", re.DOTALL)
+IN_FACTS = re.compile(r"""\bansible_facts(?:\.get\(['"]|\.|\[['"])(\w+)""")
+# Other names with this prefix are settings of the connection, such as ansible_user.
+INJECTED = re.compile(
+    r"\bansible_(?:\w+(?=(?:\.|\[.)ipv[46])|(?:default_ipv|all_ipv|processor|mem|swap|distribution|product_)\w*"
+    r"|(?:architecture|devices|dns|domain|env|fqdn|hostname|interfaces|kernel|local|machine|mounts|nodename|os_family)\b)"
+)
+OF_THE_COLLECTION = ("host_observation", "pki_authorities")
+
+
+def missing(value: Any, *, variables: Mapping[str, Any]) -> list[str]:
+    """The facts in the expressions of a value, and in those of the variables that they use."""
+    gathered = variables.get("ansible_facts") or {}
+    found: set[str] = set()
+    seen: set[str] = set()
+    texts = list(_texts(value))
+    while texts:
+        in_facts, injected, words = _names(texts.pop())
+        found |= {f"ansible_facts.{name}" for name in in_facts if name not in gathered} | {
+            name for name in injected if name not in variables
+        }
+        texts += [text for word in words - seen if isinstance(text := variables.get(word), str)]
+        seen |= words
+    return sorted(found)
+
+
+def _texts(value: Any) -> Iterator[str]:
+    if isinstance(value, str):
+        yield value
+    elif isinstance(value, (dict, list)):
+        for item in value.values() if isinstance(value, dict) else value:
+            yield from _texts(item)
+
+
+@functools.cache  # hosts share the expressions of their groups
+def _names(text: str) -> tuple[set[str], set[str], set[str]]:
+    code = " ".join(EXPRESSION.findall(text))
+    return set(IN_FACTS.findall(code)).difference(OF_THE_COLLECTION), set(INJECTED.findall(code)), set(re.findall(r"\w+", code))
