@@ -320,7 +320,7 @@ failure:
       type: str
       returned: always
     journal:
-      description: Last lines of its journal.
+      description: The lines of its journal that show the cause, or else the last ones.
       type: str
       returned: always
     rolled_back:

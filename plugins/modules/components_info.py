@@ -125,7 +125,7 @@ def problem(causes: Mapping[str, str], *, wait: float) -> str:
         return ""
     listed = "; ".join(f"{name}: {cause}" for name, cause in found.items())
     first = next(iter(found))
-    return f"Not ready within {wait:g} s: {listed}. The journal of {first} ends with:\n{_units.journal_tail(f'{first}.service')}"
+    return f"Not ready within {wait:g} s: {listed}. The journal of {first} says:\n{_units.why_failed(f'{first}.service')}"
 
 
 def main() -> None:

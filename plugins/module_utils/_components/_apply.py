@@ -35,7 +35,7 @@ class NotReadyError(Exception):
 
     def __str__(self) -> str:
         ending = "It runs again with its former inputs. " if self.rolled_back else ""
-        journal = f" Its journal ends with:\n{self.journal}" if self.journal else " Its journal is empty."
+        journal = f" Its journal says:\n{self.journal}" if self.journal else " Its journal is empty."
         return f"{self.component} did not become ready: {self.cause}. {ending}Fix the cause and run again.{journal}"
 
 
@@ -220,7 +220,7 @@ class ComponentOnHost:
             self.restarted = {"at": round(self.started_at, 3), "seconds": round(time.time() - self.started_at, 3)}
 
     def _failure(self, cause: str) -> NotReadyError:
-        journal = _units.journal_tail(self._component.service)
+        journal = _units.why_failed(self._component.service, since=self.started_at)
         return NotReadyError(component=self._component.name, cause=cause, journal=journal, rolled_back=False)
 
     def _why_not_running(self) -> tuple[str, bool]:

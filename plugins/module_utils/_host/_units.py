@@ -13,10 +13,16 @@ import time
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _failure_cause
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
 
-# Journal fields with the invocation ID of a unit: the first in messages of the unit, the second in messages of systemd about it.
-_INVOCATION = ("_SYSTEMD_INVOCATION_ID", "INVOCATION_ID")
+# Journal fields with the invocation ID of a unit: the first in messages of systemd about it, the second in messages of the unit.
+_INVOCATION = ("INVOCATION_ID", "_SYSTEMD_INVOCATION_ID")
+
+JOURNAL_LINES = 10000
+"""After a fatal error, Go prints the stacks of all goroutines."""
+YOUNG_SECONDS = 120.0
+"""A process that has run for longer has got past the error of the one before."""
 
 JOURNAL = "/run/systemd/journal/socket"
 
@@ -106,19 +112,47 @@ def write_to_journal(unit: str, message: str) -> None:
         journal.sendto("".join(f"{name}={value}\n" for name, value in fields.items()).encode(), JOURNAL)
 
 
-def journal_tail(unit: str, lines: int = 15) -> str:
-    """Last lines of a unit's journal, which show why it failed. If systemd is restarting the unit, the lines of the new process are left out."""
-    fields = ",".join(("MESSAGE", *_INVOCATION))
-    command = ["journalctl", "--unit", unit, "--lines", str(lines * 20), "--no-pager", "--output", "json", f"--output-fields={fields}"]
-    with contextlib.suppress(_host.HostError, ValueError):
-        # The journal may contain only the first lines of a start that began while it was read. Compare the states before and after.
-        before = unit_states([unit])[unit]
-        entries = [json.loads(line) for line in _host.run(command, check=False).out.splitlines()]
-        states = (before, unit_states([unit])[unit])
-        restarting = {one.invocation for one in states if one.restarts and (one.pid or one.invocation != before.invocation)}
-        ended = [entry for entry in entries if restarting.isdisjoint(entry.get(field) for field in _INVOCATION)]
-        return "\n".join(_message(entry) for entry in (ended or entries)[-lines:]).strip()
+@dataclasses.dataclass
+class Start:
+    """The journal lines of one start of a unit, with the times of the first and the last one in seconds since the epoch."""
+
+    lines: list[str] = dataclasses.field(default_factory=list)
+    began: float = 0.0
+    ended: float = 0.0
+
+
+def last_start(unit: str, state: UnitState, *, since: float = 0.0) -> Start:
+    """The start that shows why a unit fails. If systemd has just restarted it, that is the one before, until the new process has failed too."""
+    *earlier, last = _starts(unit, since) or [Start()]
+    is_young = (last.ended if state.ended else time.time()) - last.began < YOUNG_SECONDS
+    if earlier and state.restarts and is_young and not _failure_cause.causes(last.lines):
+        return dataclasses.replace(earlier[-1], ended=last.ended)
+    return last
+
+
+def why_failed(unit: str, *, since: float = 0.0) -> str:
+    """The lines of a unit's journal that show why it has failed. Empty without a journal."""
+    with contextlib.suppress(_host.HostError):
+        return _failure_cause.excerpt(last_start(unit, unit_states([unit])[unit], since=since).lines)
     return ""
+
+
+def _starts(unit: str, since: float) -> list[Start]:
+    fields = ",".join(("MESSAGE", "SYSLOG_IDENTIFIER", *_INVOCATION))
+    # Without --all, journalctl leaves out long messages, such as a JSON line with a stack trace.
+    options = ["--all", "--lines", str(JOURNAL_LINES), "--no-pager", "--output", "json", f"--output-fields={fields}"]
+    starts: dict[str, Start] = {}
+    invocation = ""
+    for line in _host.run(["journalctl", "--unit", unit, *options], check=False).out.split("\n"):
+        with contextlib.suppress(ValueError):
+            entry = json.loads(line)
+            at = int(entry.get("__REALTIME_TIMESTAMP") or 0) / 1e6
+            if at >= since and entry.get("SYSLOG_IDENTIFIER") not in ("quorate", "systemd-coredump"):
+                invocation = next((str(entry[field]) for field in _INVOCATION if entry.get(field)), invocation)
+                start = starts.setdefault(invocation, Start(began=at))
+                start.lines.append(_message(entry))
+                start.ended = at
+    return list(starts.values())
 
 
 def _message(entry: Mapping[str, Any]) -> str:

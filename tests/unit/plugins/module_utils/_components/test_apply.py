@@ -34,7 +34,7 @@ def restarted_component(monkeypatch: pytest.MonkeyPatch, *, problems: list[str],
     monkeypatch.setattr(_apply, "time", clock)
     monkeypatch.setattr(_apply, "READINESS_POLL_SECONDS", 0.01)
     monkeypatch.setattr(_observe, "why_not_ready", repeat_last(problems))
-    monkeypatch.setattr(_units, "journal_tail", lambda _unit: "")
+    monkeypatch.setattr(_units, "why_failed", lambda _unit, **_options: "")
     return component
 
 

@@ -74,50 +74,56 @@ def test_failure_of_systemctl_is_an_error(programs: Callable[[str, str], Path]) 
         _units.systemctl("restart", "x.service")
 
 
-def test_journal_tail(programs: Callable[[str, str], Path]) -> None:
-    entries = [{"MESSAGE": "one", "_SYSTEMD_INVOCATION_ID": "a"}, {"MESSAGE": [116, 119, 255], "INVOCATION_ID": "a"}, {"MESSAGE": "three"}]
-    called = programs("journalctl", "\n".join(f"echo '{json.dumps(entry)}'" for entry in entries))
-    programs("systemctl", "echo MainPID=7; echo InvocationID=a; echo NRestarts=0")
-    assert _units.journal_tail("x.service", lines=2) == "tw\ufffd\nthree"
+def install_journal(programs: Callable[[str, str], Path], entries: list[dict], *, state: str) -> Path:
+    """An entry without a time has just been written."""
+    programs("systemctl", "\n".join(f"echo {one}" for one in state.split()))
+    lines = (json.dumps({"__REALTIME_TIMESTAMP": str(int(time.time() * 1e6)), **entry}) for entry in entries)
+    return programs("journalctl", "cat <<'END'\n" + "\n".join(lines) + "\nEND")
+
+
+def of_start(invocation: str, *messages: str, age: float = 0) -> list[dict]:
+    stamp = str(int((time.time() - age) * 1e6))
+    return [{"MESSAGE": message, "_SYSTEMD_INVOCATION_ID": invocation, "__REALTIME_TIMESTAMP": stamp} for message in messages]
+
+
+def test_journal_has_bytes_and_lines_without_an_invocation(programs: Callable[[str, str], Path]) -> None:
+    entries = [
+        *of_start("a", "one"),
+        {"MESSAGE": [116, 119, 255], "INVOCATION_ID": "a"},
+        {"MESSAGE": "three"},
+        {"MESSAGE": "Restarting", "SYSLOG_IDENTIFIER": "quorate", "_SYSTEMD_INVOCATION_ID": "ssh"},
+    ]
+    called = install_journal(programs, entries, state="MainPID=7 NRestarts=0")
+    assert _units.why_failed("x.service") == "one\ntw\ufffd\nthree"
     words = called.read_text().split()
     assert words[words.index("--unit") + 1] == "x.service"
 
 
 @pytest.mark.parametrize(
-    ("state", "expected"),
+    ("state", "last", "age", "expected"),
     [
-        pytest.param("MainPID=7; echo InvocationID=b; echo NRestarts=5", "why\nit ended", id="restarted"),
-        pytest.param("MainPID=0; echo InvocationID=b; echo NRestarts=5", "why\nit ended\nagain", id="waiting for an automatic restart"),
-        pytest.param("MainPID=7; echo InvocationID=b; echo NRestarts=0", "why\nit ended\nagain", id="started once"),
+        pytest.param("ActiveState=activating NRestarts=5", "again", 0, "panic: old", id="restarted by systemd"),
+        pytest.param("ActiveState=activating NRestarts=5", "panic: new", 0, "panic: new", id="failed again"),
+        pytest.param("ActiveState=inactive NRestarts=5", "again", 900, "panic: old", id="stopped before it could fail again"),
+        pytest.param("ActiveState=activating NRestarts=5", "again", 900, "again", id="runs since long"),
+        pytest.param("ActiveState=activating NRestarts=0", "again", 0, "again", id="started by a command"),
     ],
 )
-def test_journal_of_a_crashing_unit(programs: Callable[[str, str], Path], state: str, expected: str) -> None:
-    """Lines of the current start are left out, because they do not explain the crash before it."""
-    entries = [("why", "_SYSTEMD_INVOCATION_ID", "a"), ("it ended", "INVOCATION_ID", "a"), ("again", "_SYSTEMD_INVOCATION_ID", "b")]
-    programs("journalctl", "\n".join(f"echo '{json.dumps({'MESSAGE': text, field: start})}'" for text, field, start in entries))
-    programs("systemctl", f"echo {state}")
-    assert _units.journal_tail("x.service") == expected
+def test_journal_of_the_start_that_has_failed(
+    programs: Callable[[str, str], Path], state: str, last: str, age: float, expected: str
+) -> None:
+    install_journal(programs, [*of_start("a", "panic: old", age=age + 1), *of_start("b", last, age=age)], state=state)
+    assert _units.why_failed("x.service") == expected
 
 
-@pytest.mark.parametrize(
-    ("first", "then"),
-    [
-        pytest.param("MainPID=7; echo InvocationID=b", "MainPID=0; echo InvocationID=b", id="unit stopped while its journal was read"),
-        pytest.param("MainPID=0; echo InvocationID=a", "MainPID=0; echo InvocationID=b", id="unit started and stopped"),
-        pytest.param("MainPID=0; echo InvocationID=a", "MainPID=7; echo InvocationID=b", id="unit started"),
-    ],
-)
-def test_journal_without_a_start_during_the_read(programs: Callable[[str, str], Path], tmp_path: Path, first: str, then: str) -> None:
-    entries = [("why", "_SYSTEMD_INVOCATION_ID", "a"), ("it ended", "INVOCATION_ID", "a"), ("again", "_SYSTEMD_INVOCATION_ID", "b")]
-    programs("journalctl", "\n".join(f"echo '{json.dumps({'MESSAGE': text, field: start})}'" for text, field, start in entries))
-    called = tmp_path / "called"
-    programs("systemctl", f"echo NRestarts=5; if [ -e {called} ]; then echo {then}; else : >{called}; echo {first}; fi")
-    assert _units.journal_tail("x.service") == "why\nit ended"
+def test_journal_before_the_start_does_not_count(programs: Callable[[str, str], Path]) -> None:
+    install_journal(programs, of_start("a", "panic: old", age=60), state="ActiveState=failed")
+    assert _units.why_failed("x.service", since=time.time() - 30) == ""
 
 
-def test_journal_tail_is_empty_without_journalctl(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_journal_is_empty_without_journalctl(monkeypatch: pytest.MonkeyPatch) -> None:
     def missing(*_words: object, **_options: object) -> None:
         raise HostError("There is no program journalctl on this host.")
 
     monkeypatch.setattr(_host, "run", missing)
-    assert _units.journal_tail("x.service") == ""
+    assert _units.why_failed("x.service") == ""
