@@ -1,5 +1,6 @@
 ---
 # Replaces dead members of etcd with hosts of the group etcd_spares: ansible-playbook -i INVENTORY quorate.kubernetes.heal
+# A member whose data is damaged needs no spare: it joins again on its host.
 # The decision needs answers from a majority of the members. Without quorum nothing is changed.
 # The watcher (playbook watch_etcd) runs it with -e heal_mode=patient. Then it ignores short outages and limits the number of replacements.
 - name: Check the inventory, and read the records
@@ -215,6 +216,19 @@
       ansible.builtin.include_role:
         name: quorate.kubernetes.etcd
         tasks_from: join
+
+- name: Let members with damaged data join again
+  import_playbook: stages/rejoin.yml
+
+- name: Record that they have joined
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'rejoin.hosts') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
+    - name: Record the end of the attempt
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.heal
+        tasks_from: record_rejoin
 
 - name: Restart the API servers with the new members, one at a time
   hosts: "{{ lookup('quorate.kubernetes.plan', 'replacement.masters') }}"

@@ -1,13 +1,32 @@
 ---
 # Compacts and defragments etcd, one member at a time and the leader last. Then it disarms the alarms. --check prints the plan.
 # With -e etcd_corrupt_member=NAME it first removes a member that has the alarm CORRUPT. The data of that member is backed up on its host.
+# If that member does not start because its data is damaged, it is backed up too, and the member joins again.
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
   vars: {__cluster_needs: etcd}
 
+- name: Find out whether the named members join again
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.etcd') if etcd_corrupt_member | default('') else [] }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Decide from the observations
+      quorate.kubernetes.run_plan:
+        part: rejoin
+        members: "{{ etcd_corrupt_member }}"
+      # One plan for all hosts.
+      run_once: true
+
+- name: Let members with damaged data join again
+  import_playbook: stages/rejoin.yml
+
 - name: Remove a corrupt member
   # Only members that answer through the quorum.
-  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.with_quorum') | reject('eq', etcd_corrupt_member) | list if etcd_corrupt_member | default('') else [] }}"
+  hosts: >-
+    {{ lookup('quorate.kubernetes.plan', 'survey.with_quorum') | reject('eq', etcd_corrupt_member) | list
+    if etcd_corrupt_member | default('') and not lookup('quorate.kubernetes.plan', 'rejoin.hosts') else [] }}
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
@@ -20,7 +39,7 @@
       run_once: true
 
 - name: Back up the data of the corrupt member
-  hosts: "{{ etcd_corrupt_member | default('') or [] }}"
+  hosts: "{{ [] if lookup('quorate.kubernetes.plan', 'rejoin.hosts') else etcd_corrupt_member | default('') or [] }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
@@ -37,7 +56,7 @@
         tasks_from: back_up_data
 
 - name: Maintain etcd
-  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}"
+  hosts: "{{ [] if lookup('quorate.kubernetes.plan', 'rejoin.hosts') else lookup('quorate.kubernetes.plan', 'survey.etcd') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
@@ -50,7 +69,7 @@
       run_once: true
 
 - name: Maintain the etcd for Events
-  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.running_events') }}"
+  hosts: "{{ [] if lookup('quorate.kubernetes.plan', 'rejoin.hosts') else lookup('quorate.kubernetes.plan', 'survey.running_events') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true

@@ -108,6 +108,10 @@ etcd:
   - {name: Delete the pools that the inventory no longer has, run: pools/delete, once: survey.any_pool_master, needs: survey.former_pools, compares: true}
   - {name: Start the control plane, run: masters/start, hosts: changes.start_control_plane}
 
+rejoin:
+  - {name: Join etcd again, run: etcd/rejoin, each: rejoin.etcd}
+  - {name: Join the etcd for Events again, run: etcd/rejoin, instance: events, each: rejoin.events}
+
 control_plane:
   - {name: Restart the API server, run: masters/roll_api_server, each: order.restart_api_servers.hosts}
   - {name: Remove the etcd for Events, run: etcd/remove_events, hosts: changes.remove_events}

@@ -13,6 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups, _host_action, _journal, _means
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _damage_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _progress, _restarts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
@@ -85,6 +86,11 @@ class ActionModule(_host_action.HostAction):
             self.notes.save()
         arguments = _options.Components.for_module(self._task.args)
         result: dict[str, Any] = self._execute_module("quorate.kubernetes.components", module_args=arguments, task_vars=task_vars)
+        failure = result.get("failure")
+        if isinstance(failure, Mapping) and (
+            advice := _damage_plan.after_failed_start(str(failure.get("component")), host, str(failure.get("journal")))
+        ):
+            result.update(msg=f"{result.get('msg')}\n{advice}", failure={**failure, "advice": advice})
         actions, reasons = _progress.actions(result.get("actions"), components), _progress.reasons(result.get("reasons"), components)
         before, returned = _observation.current(task_vars), _observation.returned(result)
         if result.get("changed") and returned:

@@ -13,10 +13,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observati
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _bootstrap_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _observation_options
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _bootstrap_plan, _damage_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_options import BOOTSTRAP, EVENTS_BOOTSTRAP
 
-BOOTSTRAP = "/etc/etcd/bootstrap.env"
 KUBERNETES_COMPONENTS = frozenset(["kube-apiserver", "kubelet"])
 """Components that are installed only after etcd was bootstrapped. They are a sign of an existing cluster."""
 
@@ -28,7 +28,7 @@ def decisions(
     observed = _observation.of_hosts([*topology["etcd"], *topology["hosts"]], hostvars, run=topology["run"])
     seen = {name: _seen(one, data) for name, one in observed.items() if one}
     hosts = {name: seen.get(name) for name in topology["etcd"]}
-    return _bootstrap_plan.decide(
+    found = _bootstrap_plan.decide(
         hosts,
         initial_cluster=cluster,
         token=token,
@@ -36,6 +36,7 @@ def decisions(
         kubernetes_hosts=[name for name, one in observed.items() if one and not KUBERNETES_COMPONENTS.isdisjoint(one["components"])],
         unobserved_masters=[name for name in topology["masters"] if not observed.get(name)],
     )
+    return _bootstrap_plan.with_damage(found, hosts, component=_damage_plan.OBJECTS)
 
 
 def decisions_for_events(
@@ -43,7 +44,8 @@ def decisions_for_events(
 ) -> dict[str, _bootstrap_plan.Decision]:
     observed = _observation.of_hosts(topology["etcd"], hostvars, run=topology["run"])
     hosts = {name: _seen_for_events(observed[name]) if observed.get(name) else None for name in topology["etcd"]}
-    return _bootstrap_plan.decide_for_events(hosts, initial_cluster=cluster, token=token)
+    found = _bootstrap_plan.decide_for_events(hosts, initial_cluster=cluster, token=token)
+    return _bootstrap_plan.with_damage(found, hosts, component=_damage_plan.EVENTS)
 
 
 def _seen(observed: Observation, data: str) -> _bootstrap_plan.Observation:
@@ -53,7 +55,7 @@ def _seen(observed: Observation, data: str) -> _bootstrap_plan.Observation:
 def _seen_for_events(observed: Observation) -> _bootstrap_plan.Observation:
     member = observed.get("etcd_events")
     has_data = bool(member and member.get("data"))
-    return _of_member(observed, member, has_data=has_data, component="etcd-events", path=_observation_options.EVENTS_BOOTSTRAP)
+    return _of_member(observed, member, has_data=has_data, component="etcd-events", path=EVENTS_BOOTSTRAP)
 
 
 def _of_member(
@@ -69,6 +71,7 @@ def _of_member(
         started=state == "active",
         cluster_id=(member.get("cluster") if member else None) or "",
         quorum=bool(member and member.get("quorum")),
+        damage=(member.get("damage") if member else None) or "",
     )
 
 

@@ -16,7 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _healing_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _damage_plan, _healing_plan, _rejoin_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record, _replacement
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files
 
@@ -26,6 +26,7 @@ MEMORY = ".quorate-watch.json"
 ARGUMENT_SPEC: dict[str, Any] = {
     "after": {"type": "float", "default": 0},
     "directory": {"type": "path", "required": True},
+    "events_views": {"type": "dict", "default": {}},
     "has_hook": {"type": "bool", "default": False},
     "key": {"type": "str", "default": ""},
     "members": {"type": "list", "elements": "str", "default": []},
@@ -33,10 +34,15 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "pairs": {"type": "dict", "default": {}},
     "cooldown": {"type": "float", "default": 0, "aliases": ["pause"]},
     "per_day": {"type": "int", "default": 0},
+    "rejoin": {"type": "dict", "default": {}},
     "remember": {"type": "bool", "default": False},
     "replaced": {"type": "dict", "default": {}},
     "spares": {"type": "list", "elements": "str", "default": []},
-    "state": {"type": "str", "choices": ["decided", "provided", "begun", "finished", "cancelled", "forgotten"], "default": "decided"},
+    "state": {
+        "type": "str",
+        "choices": ["decided", "provided", "begun", "finished", "rejoining", "rejoined", "cancelled", "forgotten"],
+        "default": "decided",
+    },
     "version": {"type": "str", "default": ""},
     "views": {"type": "dict", "default": {}},
 }
@@ -89,6 +95,8 @@ class ActionModule(_base.LocalAction):
             "provided": self._note_machine,
             "begun": self._begin,
             "finished": self._finish,
+            "rejoining": self._note_rejoin,
+            "rejoined": self._note_rejoin,
             "cancelled": self._cancel,
             "forgotten": self._cancel,
         }
@@ -100,10 +108,14 @@ class ActionModule(_base.LocalAction):
         return {"changed": bool(plan), "diff": _diff.of_plan(plan), **found}
 
     def _decide(self, watch: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
-        views = {str(name): _healing_plan.view_of(answer) for name, answer in arguments["views"].items()}
         limits = _healing_plan.Limits(after=arguments["after"], cooldown=arguments["cooldown"], per_day=arguments["per_day"])
-        seen = _healing_plan.state(views)
-        memory = _healing_plan.remember(watch.memory(), seen, now=watch.now, gap=max(limits.after, SHORTEST_GAP))
+        memory, triages = watch.memory(), []
+        for component, answers in ((_damage_plan.OBJECTS, arguments["views"]), (_damage_plan.EVENTS, arguments["events_views"])):
+            views = {str(name): _healing_plan.view_of(answer) for name, answer in answers.items()}
+            state = _healing_plan.state(views)
+            triages.append(_rejoin_plan.triage(component, state, views, memory=memory, members=arguments["members"], now=watch.now))
+        seen, damaged = triages[0].seen, [key for one in triages for key in one.keys]
+        memory = _healing_plan.remember(memory, seen, now=watch.now, gap=max(limits.after, SHORTEST_GAP), damaged=damaged)
         decision = _healing_plan.decide(
             seen,
             memory=memory,
@@ -114,6 +126,8 @@ class ActionModule(_base.LocalAction):
             replaced=arguments["replaced"],
             has_hook=arguments["has_hook"],
         )
+        replaced = decision.members
+        decision, rejoining = _rejoin_plan.decide(decision, triages, memory=memory, after=limits.after, now=watch.now)
         problem = (
             _healing_plan.version_problem(seen, arguments["version"])
             if arguments["version"] and decision.action == _healing_plan.HEAL
@@ -130,6 +144,8 @@ class ActionModule(_base.LocalAction):
         return {
             "plan": [],
             "decision": dataclasses.asdict(decision),
+            "dead": list(replaced),
+            "rejoin": {one.component: list(one.rejoin) for one in rejoining},
             "unreachable_members": unreachable,
             "voters": voters,
             "machines": [{"member": name, "key": seen.key(name)} for name in decision.need_machine],
@@ -154,6 +170,13 @@ class ActionModule(_base.LocalAction):
             watch.keep(dataclasses.replace(memory, provided=(*memory.provided, key)))
         return {"plan": [f"record that the machine {key} was made"]}
 
+    def _note_rejoin(self, watch: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
+        keys = [_rejoin_plan.key(component, name) for component, names in arguments["rejoin"].items() for name in names]
+        begins = arguments["state"] == "rejoining"
+        if keys and not self._task.check_mode:
+            watch.keep(_rejoin_plan.begin(watch.memory(), keys, now=watch.now) if begins else _rejoin_plan.finish(watch.memory(), keys))
+        return {"plan": [f"record that {key} {'joins' if begins else 'has joined'} again" for key in keys]}
+
     def _begin(self, watch: Watch, arguments: Mapping[str, Any]) -> dict[str, Any]:
         record, stamp = watch.record(), time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(watch.now))
         recorded = {(one.member, one.spare) for one in record}
@@ -163,7 +186,8 @@ class ActionModule(_base.LocalAction):
             if (member, spare) not in recorded
         ]
         if not self._task.check_mode:
-            memory = watch.memory()
+            replaced = [_rejoin_plan.key(one, name) for one in (_damage_plan.OBJECTS, _damage_plan.EVENTS) for name in arguments["pairs"]]
+            memory = _rejoin_plan.finish(watch.memory(), replaced)
             unfinished = tuple(sorted({*memory.unfinished, *arguments["spares"]}))
             watch.keep(dataclasses.replace(memory, attempts=(*memory.attempts, watch.now), unfinished=unfinished))
             if new:

@@ -21,7 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed impor
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _host_plans, _model, _run_plan, _steps
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _host_plans, _model, _rejoin, _run_plan, _steps
 
 AFTER_SURVEY = ("unchanged", "differing", "programs", "changes", "order")
 
@@ -159,6 +159,20 @@ class Run:
         )
         return self._with_changes(dataclasses.replace(plan, replacement=replacement), _decide.replacement_changes(replacement))
 
+    def rejoin(self, plan: _model.Plan) -> _model.Plan:
+        found = _observation.of_hosts(plan.cluster.etcd, self._hostvars, run=self._topology["run"])
+        observations, healing = {name: one for name, one in found.items() if one}, self._arguments["healing"]
+        names = [name.strip() for name in self._arguments["members"].split(",")]
+        try:
+            rejoin = (
+                _rejoin.plan(self._topology, observations, healing["rejoin"])
+                if healing
+                else _rejoin.of_named(self._topology, observations, names)
+            )
+        except _rejoin.RejoinError as error:
+            raise _base.Refused(f"Nothing was changed. {error}") from error
+        return dataclasses.replace(plan, rejoin=rejoin)
+
     def removal(self, plan: _model.Plan) -> _model.Plan:
         # The ping of a compromised host is skipped.
         answers = {name: _ansible.raw_variables(self._hostvars, name)["remove_answer"] for name in plan.cluster.leaving}
@@ -187,6 +201,7 @@ PARTS: Mapping[str, Callable[[Run, _model.Plan], _model.Plan]] = {
     "order": Run.order,
     "healing": Run.healing,
     "replacement": Run.replacement,
+    "rejoin": Run.rejoin,
     "removal": Run.removal,
     "preview_survey": Run.preview_survey,
     "preview_changes": Run.preview_changes,
@@ -206,6 +221,7 @@ class ActionModule(_base.LocalAction):
             "options": {
                 "action": {"type": "str"},
                 "needs_machines": {"type": "bool", "default": False},
+                "rejoin": {"type": "dict", "default": {}},
                 "resumes": {"type": "bool", "default": False},
                 "unreachable": {"type": "list", "elements": "str", "default": []},
                 "voters": {"type": "list", "elements": "str", "default": []},
@@ -213,6 +229,7 @@ class ActionModule(_base.LocalAction):
         },
         "identify": {"type": "bool", "default": False},
         "leaves_out": {"type": "bool", "default": False},
+        "members": {"type": "str", "default": ""},
         "part": {"type": "str", "choices": list(PARTS), "required": True},
     }
 

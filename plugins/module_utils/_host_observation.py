@@ -113,7 +113,11 @@ class Certificate(TypedDict):
     authority: str
 
 
-class _Member(TypedDict):
+class _Damage(TypedDict, total=False):
+    damage: str  # the line of its journal that shows damaged data; empty if there is none
+
+
+class _Member(_Damage):
     free: float
     trouble: str | None  # as the member reports it; empty if it is healthy, None if it does not answer
     quorum: bool

@@ -34,6 +34,11 @@ options:
       - Directory of the inventory.
     type: path
     required: true
+  events_views:
+    description:
+      - Like O(views), for the etcd for Events. Only damaged data of its members leads to a decision.
+    type: dict
+    default: {}
   has_hook:
     description:
       - Whether the hook C(new_spare) can make spares. Then too few of them are no reason to refuse, and RV(machines) says which to make.
@@ -72,6 +77,11 @@ options:
       - Maximum number of replacements in 24 hours. V(0) means no limit.
     type: int
     default: 0
+  rejoin:
+    description:
+      - With O(state=rejoining) and O(state=rejoined), the result RV(rejoin).
+    type: dict
+    default: {}
   remember:
     description:
       - With O(state=decided), record this observation. Only recorded observations count towards O(after).
@@ -95,12 +105,13 @@ options:
       - V(provided) records that the hook has made the machine O(key). V(decided) does not ask for it again.
       - V(begun) records that the members are being replaced. Call it before the first change, so that an interrupted replacement can be resumed.
       - V(finished) records that all steps are done. Until then V(decided) returns V(heal), also if the spare already votes.
+      - V(rejoining) and V(rejoined) record the beginning and the end of an attempt to let members with damaged data join again.
       - V(cancelled) decides again, and removes replacements from the record whose old members are running again.
-      - V(provided), V(begun), V(finished) and V(cancelled) write files. First take the lock of the inventory with M(quorate.kubernetes.topology).
+      - All states but V(decided) write files. First take the lock of the inventory with M(quorate.kubernetes.topology).
       - Before V(cancelled), query the members after you have the lock. Otherwise the record of a replacement that is still running could be lost.
       - V(forgotten) is the deprecated name of V(cancelled).
     type: str
-    choices: [decided, provided, begun, finished, cancelled, forgotten]
+    choices: [decided, provided, begun, finished, rejoining, rejoined, cancelled, forgotten]
     default: decided
   version:
     description:
@@ -137,13 +148,23 @@ RETURN = r"""
 decision:
   description:
     - C(action) is the decision, C(reason) explains it, and C(members) are the members concerned.
-    - V(nothing) means that no member is dead. V(wait) means that a later call may decide otherwise. V(heal) means that spares replace the members now.
+    - V(nothing) means that no member is dead. V(wait) means that a later call may decide otherwise. V(heal) means that the members are healed now.
     - V(cancel) means that members are running again whose replacement was not finished. Call O(state=cancelled) then.
     - A task that uses the alias C(pause) or O(state=forgotten) gets V(forget) instead of V(cancel).
     - V(refuse) means that a user has to solve the problem first.
   returned: with O(state=decided) and O(state=cancelled)
   type: dict
   sample: {action: wait, reason: "No answer from e2 for 60 s. A member is replaced after 300 s.", members: [e2]}
+dead:
+  description: With the action V(heal), the members that spares replace.
+  returned: with O(state=decided) and O(state=cancelled)
+  type: list
+  elements: str
+rejoin:
+  description: With the action V(heal), the members with damaged data that join again on their hosts, by their component.
+  returned: with O(state=decided) and O(state=cancelled)
+  type: dict
+  sample: {etcd: [m3]}
 unreachable_members:
   description: Names of the members whose hosts are unreachable.
   returned: with O(state=decided) and O(state=cancelled)

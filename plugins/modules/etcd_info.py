@@ -17,6 +17,14 @@ extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
   - quorate.kubernetes._etcd
 options:
+  own_member:
+    description:
+      - Internal. The member of this host. If the cluster does not respond, the module finds out whether its data is damaged.
+    type: dict
+    suboptions:
+      unit: {description: Internal. Its systemd unit, type: str, required: true}
+      directory: {description: Internal. Its data directory, type: path, required: true}
+      log: {description: Internal. The directory of its write-ahead log, type: path}
   required:
     description:
       - Whether to fail if the cluster does not respond.
@@ -46,6 +54,10 @@ reachable:
 cause:
   description: Why it did not respond.
   returned: when the cluster did not respond
+  type: str
+damage:
+  description: Internal. The line of the journal that shows that the data of O(own_member) is damaged. Empty if there is none.
+  returned: with O(own_member), when the cluster did not respond
   type: str
 cluster_id:
   description: Cluster ID, in hexadecimal.
@@ -93,11 +105,15 @@ alarms:
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _damage, _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,
+    "own_member": {
+        "type": "dict",
+        "options": {"unit": {"type": "str", "required": True}, "directory": {"type": "path", "required": True}, "log": {"type": "path"}},
+    },
     "required": {"type": "bool", "default": True},
     "wait": {"type": "float", "default": 0},
 }
@@ -129,7 +145,8 @@ class EtcdInfo:
             return {"reachable": True, **_client.describe(cluster)}
         if self._params["required"]:
             raise _model.EtcdError(failure)
-        return {"reachable": False, "cause": failure}
+        own = self._params["own_member"]
+        return {"reachable": False, "cause": failure, **({"damage": _damage.observe(**own)} if own else {})}
 
 
 def main() -> None:

@@ -72,6 +72,12 @@ options:
     type: list
     elements: str
     default: []
+  rejoin:
+    description:
+      - Internal. With O(state=learner), remove the member and back up its data if the journal of O(unit) shows that the data is damaged.
+      - The module fails if the member is down for another reason.
+    type: bool
+    default: false
   replaces:
     description:
       - With O(state=learner), names of the dead members that this host replaces. They are removed from the member list first.
@@ -162,7 +168,7 @@ import os
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _member_plan, _model, _quorum
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _damage, _member_plan, _model, _quorum
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -175,6 +181,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "members": {"type": "list", "elements": "str"},
     "name": {"type": "str", "required": True},
     "peer_urls": {"type": "list", "elements": "str", "default": []},
+    "rejoin": {"type": "bool", "default": False},
     "replaces": {"type": "list", "elements": "str", "default": []},
     "spares": {"type": "list", "elements": "str", "default": []},
     "state": {"type": "str", "choices": ["learner", "present", "absent", "cleared"], "default": "present"},
@@ -239,7 +246,8 @@ class EtcdMember:
         if params["state"] == "present":
             return _member_plan.promote(cluster, name, peers)
         cluster = _member_plan.assuming_healthy(cluster, self._assumed)
-        return _member_plan.join(cluster, self._host(), wanted=params["members"], replaces=params["replaces"], spares=params["spares"])
+        join = _member_plan.rejoin if params["rejoin"] else _member_plan.join
+        return join(cluster, self._host(), wanted=params["members"], replaces=params["replaces"], spares=params["spares"])
 
     def _host(self) -> _member_plan.Host:
         params, unit = self._params, self._params["unit"]
@@ -247,7 +255,8 @@ class EtcdMember:
         running = state is not None and not state.ended
         in_use = _client.data_in_use(state.pid) if state and state.pid else _member_plan.Data()
         data = _client.data_of(params["data_directory"], log=params["log_directory"])
-        return _member_plan.Host(params["name"], tuple(params["peer_urls"]), data=data, running=running, in_use=in_use)
+        damage = _damage.observe(unit, directory=params["data_directory"], log=params["log_directory"]) if params["rejoin"] else ""
+        return _member_plan.Host(params["name"], tuple(params["peer_urls"]), data=data, running=running, in_use=in_use, damage=damage)
 
     def apply_all(self) -> list[str]:
         """Apply the first step of the plan, then plan again, until no step is left. Return the steps that were done."""

@@ -242,6 +242,7 @@ ansible_facts:
             - C(member) and C(cluster) are the member ID and the cluster ID in its data. They are null if there is no data, or if it cannot be read.
             - C(snapshot) is the name of the newest snapshot in O(etcd_snapshot_directory), which is its time. Null if there is none.
             - C(elsewhere) lists former directories of the member that still have its data.
+            - C(damage) is the line of its journal that shows that its data is damaged. Empty if there is none.
           returned: always
           type: dict
           sample: {free: 52428800, trouble: ALARM NOSPACE, quorum: true, member: 2e12a7a6d8b5f2c8, cluster: 482745d9e1f1b8f, snapshot: null, sd_card: false}

@@ -41,7 +41,7 @@ options:
     default: false
   healing:
     description:
-      - What the playbook C(heal) has found. For O(part=healing) and O(part=replacement).
+      - What the playbook C(heal) has found. For O(part=healing), O(part=replacement) and O(part=rejoin).
     type: dict
     suboptions:
       action:
@@ -51,6 +51,10 @@ options:
         description: Whether the hook C(new_spare) has to run first.
         type: bool
         default: false
+      rejoin:
+        description: The members with damaged data that join again, by their component.
+        type: dict
+        default: {}
       resumes:
         description: Whether an earlier run has recorded a replacement.
         type: bool
@@ -75,6 +79,11 @@ options:
       - Whether the run goes on without a few workers that fail. For O(part=cluster).
     type: bool
     default: false
+  members:
+    description:
+      - For O(part=rejoin) without O(healing), the members that the user has named, separated by commas.
+    type: str
+    default: ""
   part:
     description:
       - The part to decide. V(cluster) begins a new plan. V(order) is printed too.
@@ -82,7 +91,7 @@ options:
       - V(differing) does the same for the hosts in which M(quorate.kubernetes.compare_host) has found no difference.
       - V(preview_survey) and V(preview_changes) are V(unchanged) and V(changes) for the stage C(preview).
     type: str
-    choices: [cluster, survey, unchanged, differing, programs, changes, order, healing, replacement, removal, preview_survey, preview_changes]
+    choices: [cluster, survey, unchanged, differing, programs, changes, order, healing, replacement, rejoin, removal, preview_survey, preview_changes]
     required: true
 seealso:
   - module: quorate.kubernetes.run_check

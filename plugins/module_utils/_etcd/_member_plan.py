@@ -56,6 +56,7 @@ class Host:
         data: what its data directory holds.
         running: whether its unit runs.
         in_use: what the data directory of its running process holds.
+        damage: what shows that its data is damaged; empty if nothing does.
     """
 
     name: str
@@ -63,6 +64,7 @@ class Host:
     data: Data = Data()
     running: bool = False
     in_use: Data = Data()
+    damage: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -122,6 +124,27 @@ def join(
     steps += _clear_learners(cluster, [*entries_of(cluster, host.name, host.peers)], wanted)
     _check(_quorum.may_add(_peers_after(cluster, steps), host.name))
     return [*steps, MemberStep(ADD, f"Add {host.name} as a learner at {', '.join(host.peers)}.")]
+
+
+def rejoin(
+    cluster: Cluster, host: Host, *, wanted: Optional[Collection[str]] = None, replaces: Collection[str] = (), spares: Collection[str] = ()
+) -> list[MemberStep]:
+    """Like L(join), but damaged data belongs to no member.
+
+    The removal comes first. From then on the member list shows what is left to do, also if the journal no longer shows the damage.
+    """
+    voters = [one for one in entries_of(cluster, host.name, host.peers) if not one.learner]
+    if any(cluster.of(one).live for one in voters) or not (host.damage or voters):
+        return join(cluster, dataclasses.replace(host, damage=""), wanted=wanted, replaces=replaces, spares=spares)
+    if not host.damage and host.data.filled and host.data.logged:
+        raise Refused(
+            f"The member {host.name} is down, but its journal shows no damaged data, so nothing was changed. Start it with systemctl or the playbook site. "
+            "If it fails, its journal has the cause."
+        )
+    without_owner = dataclasses.replace(
+        host, data=Data(filled=host.data.filled, logged=False), in_use=Data() if host.damage else host.in_use
+    )
+    return join(cluster, without_owner, wanted=wanted, replaces=replaces, spares=spares)
 
 
 def promote(cluster: Cluster, name: str, peers: Sequence[str]) -> list[MemberStep]:
@@ -262,10 +285,8 @@ def _remove_lost(cluster: Cluster, host: Host, entry: Member) -> list[MemberStep
         steps.append(MemberStep(STOP, f"Stop the member on {host.name}: it runs without its data directory."))
     dead = [peer if peer.name != entry.label else dataclasses.replace(peer, healthy=False) for peer in peers_of(cluster)]
     _check(_quorum.may_remove(dead, entry.label))
-    return [
-        *steps,
-        MemberStep(REMOVE, f"Remove the member {entry.label} ({entry.identity:x}), whose data is no longer on this host.", entry.identity),
-    ]
+    why = "damaged" if host.damage else "no longer on this host"
+    return [*steps, MemberStep(REMOVE, f"Remove the member {entry.label} ({entry.identity:x}), whose data is {why}.", entry.identity)]
 
 
 def _remove_dead(cluster: Cluster, names: Collection[str]) -> list[MemberStep]:

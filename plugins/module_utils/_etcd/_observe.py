@@ -11,7 +11,7 @@ import re
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _log
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _damage, _log
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http
 
 if TYPE_CHECKING:
@@ -41,6 +41,7 @@ def observe(directory: str | None, log: str | None, snapshots: str | None = None
         "snapshot": newest_snapshot(snapshots),
         "sd_card": _files.is_on_sd_card(log),
         "elsewhere": data_elsewhere(used, directory=directory, log=log),
+        "damage": _damage.observe("etcd.service", directory=directory, log=log) if trouble is None else "",
     }
 
 
@@ -55,6 +56,7 @@ def observe_events(directory: str) -> EtcdEvents:
         "trouble": trouble,
         "quorum": trouble is not None and (not trouble or etcd_quorum(EVENTS_HEALTH)),
         "percent": 0.0 if trouble is None else percent_of_quota(EVENTS_METRICS),
+        "damage": _damage.observe("etcd-events.service", directory=directory) if trouble is None else "",
     }
 
 

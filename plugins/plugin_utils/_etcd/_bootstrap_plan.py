@@ -18,11 +18,10 @@ from typing import Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _damage_plan
 
 BOOTSTRAP, KEEP, JOIN, REFUSE = "bootstrap", "keep", "join", "refuse"
 NEW, EXISTING, JOINING, ABSENT = "new", "existing", "joining", "absent"
-
-START_ANEW = "Run the playbook site with -e cluster_events_store=shared, and then without. Only the Events are lost."
 
 
 @dataclasses.dataclass(frozen=True)
@@ -39,6 +38,7 @@ class Observation:
         token: the initial cluster token in its bootstrap file; empty if unknown.
         cluster_id: ID of the cluster that its data belongs to; empty if unknown.
         quorum: whether the member has quorum.
+        damage: what shows that its data is damaged; empty if nothing does.
     """
 
     data: bool
@@ -49,6 +49,7 @@ class Observation:
     token: str = ""
     cluster_id: str = ""
     quorum: bool = False
+    damage: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -139,12 +140,26 @@ def decide_for_events(hosts: Mapping[str, Optional[Observation]], *, initial_clu
     )
     other_reason = (
         "The members of the etcd for Events do not have the data of one cluster in etcd_events_directory. If that variable has changed, set it back. "
-        f"Otherwise start it anew. {START_ANEW}"
+        f"Otherwise start it anew. {_damage_plan.START_ANEW}"
     )
     found = decide(hosts, initial_cluster=initial_cluster, token=token)
     is_new = not any(one.data for one in hosts.values() if one)
     refusal = Decision(REFUSE, unobserved_reason if unobserved and is_new else other_reason)
     return {name: refusal if one.problem else one for name, one in found.items()}
+
+
+def with_damage(found: Mapping[str, Decision], hosts: Mapping[str, Optional[Observation]], *, component: str) -> dict[str, Decision]:
+    """The decisions, with a refusal for damaged data, unless the run can still start the other members. A host without a log joins anyway."""
+    observed = {name: one for name, one in hosts.items() if one}
+    damaged = {name: one for name, one in observed.items() if one.damage and one.state in (EXISTING, JOINING)}
+    chosen = _damage_plan.remedy(damaged, members=len(hosts), has_quorum=any(one.quorum for one in observed.values()))
+    advice = _damage_plan.advice(chosen, damaged, component=component)
+    refusals = {
+        name: Decision(REFUSE, f"No member was changed, because {_damage_plan.finding(component, name, one.damage)}. {advice}")
+        for name, one in damaged.items()
+        if not found[name].problem and (chosen == _damage_plan.RESTORE or (chosen == _damage_plan.REJOIN and one.data))
+    }
+    return {**found, **refusals}
 
 
 def _hosts_by_cluster_id(observed: Mapping[str, Observation]) -> dict[str, list[str]]:

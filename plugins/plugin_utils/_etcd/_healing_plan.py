@@ -11,11 +11,12 @@ from __future__ import annotations
 
 import dataclasses
 import hashlib
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 
 NOTHING, WAIT, HEAL, REFUSE, CANCEL = "nothing", "wait", "heal", "refuse", "cancel"
 DAY = 86400.0
@@ -37,11 +38,16 @@ class Entry:
 
 @dataclasses.dataclass(frozen=True)
 class View:
-    """The cluster as one member sees it: the cluster ID, and the members by name. The members are None if it gave no answer."""
+    """The cluster as one member sees it: the cluster ID, and the members by name. The members are None if it gave no answer.
+
+    C(has_host) says whether its host has answered, and C(damage) what shows there that its data is damaged.
+    """
 
     cluster: str = ""
     entries: Optional[Mapping[str, Entry]] = None
     cause: str = ""
+    has_host: bool = dataclasses.field(default=False, compare=False)
+    damage: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -96,6 +102,8 @@ class Memory:
         attempts: when healings were started.
         unfinished: spares whose healing was started, and has not come to its last step.
         provided: keys of the dead members for which the hook new_spare has run to its end.
+        rejoins: when heal began to let a member with damaged data join again, by its component and name.
+        rejoining: those of them that have not come to the last step.
     """
 
     looked: float = 0.0
@@ -103,10 +111,13 @@ class Memory:
     attempts: tuple[float, ...] = ()
     unfinished: tuple[str, ...] = ()
     provided: tuple[str, ...] = ()
+    rejoins: Mapping[str, tuple[float, ...]] = dataclasses.field(default_factory=dict)
+    rejoining: tuple[str, ...] = ()
 
     def as_data(self) -> dict[str, Any]:
         lists = {"attempts": list(self.attempts), "unfinished": list(self.unfinished), "provided": list(self.provided)}
-        return {"looked": self.looked, "since": dict(self.since), **lists}
+        rejoins = {"rejoins": {key: list(times) for key, times in self.rejoins.items()}, "rejoining": list(self.rejoining)}
+        return {"looked": self.looked, "since": dict(self.since), **lists, **rejoins}
 
     @staticmethod
     def of(data: Any) -> Memory:
@@ -118,6 +129,8 @@ class Memory:
                 attempts=tuple(sorted(float(time) for time in data["attempts"])),
                 unfinished=tuple(str(name) for name in data.get("unfinished", ())),
                 provided=tuple(str(key) for key in data.get("provided", ())),
+                rejoins={str(key): tuple(map(float, times)) for key, times in data.get("rejoins", {}).items()},
+                rejoining=tuple(str(key) for key in data.get("rejoining", ())),
             )
         except (AttributeError, KeyError, TypeError, ValueError):
             return Memory()
@@ -138,14 +151,16 @@ def view_of(answer: Any) -> View:
     if not isinstance(answer, Mapping) or not answer.get("reachable"):
         found = answer if isinstance(answer, Mapping) else {}
         cause = str(found.get("cause") or found.get("msg") or "it could not be asked")
-        return View(cause=cause[len(WRAPPED) :] if cause.startswith(WRAPPED) else cause)
+        damage = one_line(str(found.get("damage") or ""))
+        cause = f"its data is damaged: {damage}" if damage else cause.removeprefix(WRAPPED)
+        return View(cause=cause, has_host="reachable" in found, damage=damage)
     entries = {
         str(one["name"] or one["id"]): Entry(
             str(one["id"]), not one["learner"], bool(one["live"]), bool(one["healthy"]), str(one["cause"]), one.get("version") or ""
         )
         for one in answer["members"]
     }
-    return View(cluster=str(answer["cluster_id"]), entries=entries)
+    return View(cluster=str(answer["cluster_id"]), entries=entries, has_host=True)
 
 
 def state(views: Mapping[str, View]) -> State:
@@ -190,7 +205,7 @@ def _merge(views: Sequence[Mapping[str, Entry]]) -> dict[str, Entry]:
     return found
 
 
-def remember(memory: Memory, seen: State, *, now: float, gap: float) -> Memory:
+def remember(memory: Memory, seen: State, *, now: float, gap: float, damaged: Collection[str] = ()) -> Memory:
     """Update the memory after a check.
 
     Args:
@@ -198,11 +213,12 @@ def remember(memory: Memory, seen: State, *, now: float, gap: float) -> Memory:
         seen: the state that this check found.
         now: the time.
         gap: seconds between two checks after which the waiting time starts again, since a member may have been alive in between.
+        damaged: keys of members that are not among the dead ones, but have a waiting time too.
     """
     if seen.problem:
         return memory
     continued = 0 <= now - memory.looked <= gap
-    since = {name: min(memory.since.get(name, now), now) if continued else now for name in seen.dead}
+    since = {name: min(memory.since.get(name, now), now) if continued else now for name in (*seen.dead, *damaged)}
     attempts = tuple(time for time in memory.attempts if 0 <= now - time < DAY)
     provided = tuple(key for key in map(seen.key, seen.dead) if key in memory.provided)
     return dataclasses.replace(memory, looked=now, since=since, attempts=attempts, provided=provided)

@@ -18,8 +18,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topolo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import PLUGINS, VIRTUAL_ADDRESS_PACKAGES
 
 COMMANDS = ("conntrack", "haproxy", "ipset", "iptables", "mount", "nft", "openssl")
+BOOTSTRAP = "/etc/etcd/bootstrap.env"
 CONTENTS = (
-    "/etc/etcd/bootstrap.env",
+    BOOTSTRAP,
     "/etc/kubernetes/cluster.json",
     "/etc/kubernetes/kube-apiserver/authorization.yaml",
     *(path for plugin in PLUGINS.values() for path in plugin.contents),

@@ -38,8 +38,8 @@ def _describe_failure(host: str, result: Mapping[str, Any]) -> list[str]:
     state = "it was rolled back, and it runs again" if failure.get("rolled_back") else "IT IS NOT READY: repair it first"
     lines = [f"{host}: {failure['component']} did not become ready: {failure.get('cause')}; {state}."]
     journal = str(failure.get("journal") or "").strip()
-    lines += ["Its journal ended with:", *(f"  {line}" for line in journal.splitlines())] if journal else ["Its journal is empty."]
-    return lines
+    lines += ["Its journal says:", *(f"  {line}" for line in journal.splitlines())] if journal else ["Its journal is empty."]
+    return [*lines, str(failure["advice"])] if failure.get("advice") else lines
 
 
 def command(arguments: Sequence[str], *, inventories: Sequence[str], limit: str, version: str) -> str:

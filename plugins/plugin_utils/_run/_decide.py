@@ -271,7 +271,7 @@ def replacement(
         spares=spares,
         join_events=spares if has_events else [],
         # None if a master is unreachable, because the other API servers are needed then.
-        masters=[] if unreachable else matching,
+        masters=[] if unreachable or not spares else matching,
         unreachable_masters=unreachable,
         differing_masters=[name for name in topology["masters"] if name not in matching],
     )

@@ -172,6 +172,15 @@ class Replacement:
 
 
 @dataclasses.dataclass(frozen=True)
+class Rejoin:
+    """The members with damaged data that the playbooks maintain_etcd and heal let join again."""
+
+    etcd: Hosts = ()
+    events: Hosts = ()
+    hosts: Hosts = ()  # of both
+
+
+@dataclasses.dataclass(frozen=True)
 class Removal:
     """The hosts that the playbook remove takes out of the cluster."""
 
@@ -210,6 +219,7 @@ class Plan:
     order: Order = dataclasses.field(default_factory=Order)
     healing: Healing = Healing()
     replacement: Replacement = Replacement()
+    rejoin: Rejoin = Rejoin()
     removal: Removal = Removal()
     diagnosis: Diagnosis = Diagnosis()
     preview: Preview = dataclasses.field(default_factory=Preview)
@@ -228,6 +238,7 @@ def parse(data: Mapping[str, Any]) -> Plan:
         order=Order(**{**order, **stages}),
         healing=Healing(**data["healing"]),
         replacement=Replacement(**data["replacement"]),
+        rejoin=Rejoin(**data["rejoin"]),
         removal=Removal(**data["removal"]),
         diagnosis=Diagnosis(**data["diagnosis"]),
         preview=Preview(_cluster(preview["cluster"]), Survey(**preview["survey"]), _changes(preview["changes"]), preview["is_approved"]),

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterable
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
     _admission,
     _control_plane,
+    _etcd_data,
     _hosts,
     _nodes,
     _pod_network,
@@ -43,6 +44,12 @@ class Check:
 
 CHECKS = (
     Check("hosts", "Can each host be observed?", _hosts.unobserved, "Start the host, or repair SSH and Python on it."),
+    Check(
+        "etcd_data",
+        "Is the data of each member of etcd intact?",
+        _etcd_data.damaged,
+        "Run `maintain_etcd` with `etcd_corrupt_member`, or `restore` without a quorum.",
+    ),
     Check("components", "Does each component run?", _hosts.stopped, "Read the state of its unit. `site` starts it."),
     Check("trust", "Do all processes trust the current CAs?", _hosts.cut_off, "Run `rotate_ca`."),
     Check("drift", "Do the hosts still have what `site` has set up?", _hosts.drift, "Run `site`."),

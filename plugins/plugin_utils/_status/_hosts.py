@@ -80,6 +80,7 @@ def stopped(facts: Facts) -> Iterator[Finding]:
     """Components that do not run on observed hosts."""
     unready = {name for name, node in facts.api.nodes.items() if not node.ready}
     down = [(unit, name) for name, host in facts.hosts.items() for unit in host.units.items() if unit[1] not in RUNNING]
+    down = [(unit, name) for unit, name in down if unit[0] not in facts.hosts[name].etcd_damage]
     for (component, state), names in grouped(down).items():
         category = COMPONENT_CATEGORIES.get(component, NODES)
         words = UNIT_STATES.get(state, f"does not run ({state})")

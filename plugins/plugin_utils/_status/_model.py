@@ -79,6 +79,7 @@ class Host:
         events_trouble: what its member of the etcd for Events reports; empty if it is healthy, or does not answer.
         events_quorum: whether this member has a quorum.
         events_percent: size of its database, in percent of the quota.
+        etcd_damage: what shows that the data of its members is damaged, by their component.
         policies: the NetworkPolicies of the cluster, on masters.
         addresses: its IPv4 addresses.
         outdated_pods: why running pods have to be replaced, each reason with its pods.
@@ -104,6 +105,7 @@ class Host:
     events_trouble: str = ""
     events_quorum: bool = False
     events_percent: float = 0.0
+    etcd_damage: Mapping[str, str] = dataclasses.field(default_factory=dict)
     policies: tuple[str, ...] = ()
     addresses: tuple[str, ...] = ()
     outdated_pods: Mapping[str, list[str]] = dataclasses.field(default_factory=dict)
@@ -363,6 +365,7 @@ def host(result: Any, *, login: str, wanted: _cluster_topology.Host, plugin: str
         events_trouble=text(events["trouble"]) if events else "",
         events_quorum=bool(events and events["quorum"]),
         events_percent=_number(events["percent"]) if events else 0.0,
+        etcd_damage={name: text(one["damage"]) for name, one in (("etcd", etcd), ("etcd-events", events)) if one and one.get("damage")},
         policies=tuple(_network_findings.policies(observation)),
         addresses=tuple(observation["system"]["addresses"]),
         outdated_pods=_outdated_pods.of(observation),

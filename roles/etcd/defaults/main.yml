@@ -53,10 +53,11 @@ etcd_defragment: needed
 etcd_defragment_threshold: 45
 etcd_defragment_minimum: 104857600
 
-# Name of a member with the alarm CORRUPT. maintain_etcd removes it and backs up its data. Set it for one run only.
+# Name of a member with the alarm CORRUPT, or with damaged data. maintain_etcd removes it and backs up its data. Set it for one run only.
 etcd_corrupt_member: ""
 
 # No settings: the playbooks of the collection pass these parameters to the role.
 __etcd_instance: objects  # or events
 __etcd_heals: false  # whether a spare joins without a record
+__etcd_rejoins: false  # whether damaged data is backed up before the join
 __etcd_minimum_revision: 0  # of restored data

@@ -116,6 +116,7 @@ argument_specs:
       etcd_corrupt_member:
         description:
           - Name of a member with the alarm CORRUPT. The playbook maintain_etcd removes it and backs up its data. Set it for one run only.
+          - A member that does not start because its data is damaged also joins again. Separate several of these by commas.
         type: str
         default: ''
       etcd_compact:

@@ -10,8 +10,9 @@
     data_directory: "{{ __etcd_directory }}"
     log_directory: "{{ __etcd_log if __etcd_log_directory else omit }}"
     members: "{{ cluster_topology.etcd }}"
-    # A dead member that an interrupted replacement has not removed yet.
-    replaces: "{{ cluster_topology.etcd_replaced | reject('in', cluster_topology.etcd) | list }}"
+    rejoin: "{{ __etcd_rejoins }}"
+    # A dead member that an interrupted replacement has not removed yet, and damaged ones that join after this host.
+    replaces: "{{ cluster_topology.etcd_replaced | reject('in', cluster_topology.etcd) | list + __etcd_rejoining_later }}"
     # The playbook heal sets __etcd_heals. A missing record must not keep it from replacing a dead member.
     spares: "{{ [] if __etcd_heals else cluster_topology.etcd_spares }}"
     assume_healthy: "{{ __etcd_previewed }}"
@@ -23,6 +24,8 @@
   quorate.kubernetes.components:
     components: "{{ __etcd_components }}"
     wait: false
+    # Only the playbook site applies other settings to a member that is ready.
+    allow_restart: "{{ not __etcd_rejoins }}"
   vars:
     etcd_phase: joining
 

@@ -1,7 +1,7 @@
 ---
 - name: Choose a spare for each dead member
   quorate.kubernetes.etcd_spares:
-    dead: "{{ __heal_decided.decision.members }}"
+    dead: "{{ __heal_decided.dead }}"
     data: "{{ __heal_data }}"
   # One choice for all hosts.
   run_once: true
@@ -25,4 +25,21 @@
       voters: "{{ __heal_decided.voters | reject('in', __heal_decided.promoted) | list }}"
       resumes: "{{ heal_spares.resumes }}"
   # One plan for all hosts.
+  run_once: true
+
+- name: Decide which members with damaged data join again
+  quorate.kubernetes.run_plan:
+    part: rejoin
+    healing:
+      rejoin: "{{ __heal_decided.rejoin }}"
+  # One plan for all hosts.
+  run_once: true
+
+# Before the first change, so that the next check continues an interrupted attempt, and counts one that fails.
+- name: Record the attempt
+  quorate.kubernetes.etcd_healing:
+    directory: "{{ __heal_directory }}"
+    rejoin: "{{ __heal_decided.rejoin }}"
+    state: rejoining
+  # One record for all hosts.
   run_once: true

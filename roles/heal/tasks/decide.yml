@@ -7,6 +7,7 @@
     replaced: "{{ cluster_topology.etcd_replaced }}"
     version: "{{ cluster_topology.versions.etcd }}"
     views: "{{ __heal_views }}"
+    events_views: "{{ __heal_events_views }}"
     after: "{{ heal_after if __heal_patient else 0 }}"
     cooldown: "{{ heal_cooldown if __heal_patient else 0 }}"
     per_day: "{{ heal_per_day if __heal_patient else 0 }}"

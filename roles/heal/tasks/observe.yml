@@ -6,7 +6,7 @@
     services: [etcd, firewalld]
     probes:
       - "{{ __heal_data }}"
-      - "{{ (etcd_log_directory | default('', true) or __heal_data) ~ '/wal' }}"
+      - "{{ __heal_log }}"
       - /etc/redhat-release
     contents:
       - /etc/etcd/bootstrap.env

@@ -4,10 +4,13 @@ __heal_patient: "{{ heal_mode != 'at_once' }}"
 
 __heal_views: >-
   {{ dict(cluster_topology.etcd | zip(cluster_topology.etcd | map('extract', hostvars) | map(attribute='__heal_etcd_info', default={}))) }}
+__heal_events_views: >-
+  {{ dict(cluster_topology.etcd | zip(cluster_topology.etcd | map('extract', hostvars) | map(attribute='__heal_events_info', default={}))) }}
 
 # A spare with this folder was a member before.
 __heal_events: "{{ etcd_events_directory | default('/var/lib/etcd-events') }}"
 __heal_data: "{{ etcd_data_directory | default('/var/lib/etcd') }}/member"
+__heal_log: "{{ (etcd_log_directory | default('', true) or __heal_data) ~ '/wal' }}"
 
 __heal_report: "{{ cluster_topology.etcd_replaced | quorate.kubernetes.healing_report(**__heal_outcome) }}"
 __heal_outcome:

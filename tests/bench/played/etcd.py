@@ -152,7 +152,17 @@ class Member(Machine):
         store, quorum = self.store(instance), self.has_quorum(instance)
         answers = bool(store) and self in store.live().values()
         cluster = f"{store.identity:x}" if store else None
-        return {"cluster": cluster, "quorum": quorum, "trouble": "" if quorum else "RAFT NO LEADER" if answers else None}
+        trouble = "" if quorum else "RAFT NO LEADER" if answers else None
+        return {"cluster": cluster, "quorum": quorum, "trouble": trouble, "damage": self.damage(instance.unit)}
+
+    def damage(self, unit: str) -> str:
+        return self.state["data"].get(unit.removesuffix(".service"), {}).get("damage", "")
+
+    def damage_data(self, unit: str = OBJECTS.unit) -> None:
+        """The member fails with this data from now on."""
+        self.state["data"][unit]["damage"] = "panic: failed to open database: invalid database"
+        self.state["components"][unit]["unit"].update(active="failed", process=False)
+        self.save()
 
     def etcd_info(self, given):
         try:
@@ -160,7 +170,7 @@ class Member(Machine):
         except _model.EtcdError as error:
             if given.get("required", True):
                 raise
-            return {"reachable": False, "cause": str(error)}
+            return {"reachable": False, "cause": str(error), "damage": self.damage(given.get("own_member", {}).get("unit", ""))}
 
     def etcd_quorum(self, given):
         guard = _Guard(self, given)
@@ -305,8 +315,9 @@ class _Membership(etcd_member.EtcdMember):
 
     def _host(self) -> _member_plan.Host:
         ids = self._played.state["data"].get(self._unit)
-        data = _member_plan.Data(filled=True, **ids) if ids else _member_plan.Data()
-        return _member_plan.Host(self._params["name"], tuple(self._params["peer_urls"]), data, running=self._played.runs(self._unit))
+        data = _member_plan.Data(filled=True, member=ids["member"], cluster=ids["cluster"]) if ids else _member_plan.Data()
+        running, damage = self._played.runs(self._unit), self._played.damage(self._unit) if self._params["rejoin"] else ""
+        return _member_plan.Host(self._params["name"], tuple(self._params["peer_urls"]), data, running=running, damage=damage)
 
     def _apply(self, step: _member_plan.MemberStep) -> None:
         if step.verb == _member_plan.STOP:

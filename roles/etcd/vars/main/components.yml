@@ -14,6 +14,7 @@ __etcd_earlier: "{{ lookup('quorate.kubernetes.plan', __etcd_this.started) + __e
 __etcd_joined: "{{ [] if inventory_hostname in __etcd_joining else __etcd_joining }}"
 __etcd_joining: "{{ lookup('quorate.kubernetes.plan', __etcd_this.joining) }}"
 __etcd_before: "{{ lookup('quorate.kubernetes.plan', 'run.earlier_hosts') }}"
+__etcd_rejoining_later: "{{ lookup('quorate.kubernetes.plan', __etcd_this.rejoining) | reject('in', __etcd_before + [inventory_hostname]) | list }}"
 
 # etcd creates the log under a temporary name beside its final path and renames it. So the parent folder has to belong to etcd.
 __etcd_directories: "{{ __etcd_possible_directories | selectattr('path') | list }}"

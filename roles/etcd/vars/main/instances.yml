@@ -13,6 +13,7 @@ __etcd_instances:
     initial_cluster: etcd_initial_cluster
     started: changes.start_etcd
     joining: order.join_etcd.hosts
+    rejoining: rejoin.etcd
   events:
     unit: etcd-events.service
     ports: {client: 2382, peer: 2383, metrics: 2384}
@@ -22,6 +23,7 @@ __etcd_instances:
     initial_cluster: etcd_events_initial_cluster
     started: changes.start_events
     joining: order.join_events.hosts
+    rejoining: rejoin.events
 
 __etcd_directory: "{{ etcd_events_directory if __etcd_is_events else etcd_data_directory }}"
 __etcd_log_directory: "{{ '' if __etcd_is_events else etcd_log_directory }}"

@@ -367,3 +367,36 @@ def test_check_mode_counts_members_that_it_has_not_started() -> None:
     ]
     assert verbs(_member_plan.join(assumed, host("m6"))) == "add"
     assert _member_plan.assuming_healthy(before, []) == before
+
+
+def damaged(name: str, **options) -> Host:
+    found = host(name, **{"data": "own", **options})
+    return dataclasses.replace(found, damage="panic", in_use=found.data)
+
+
+@pytest.mark.parametrize(
+    ("before", "member", "steps"),
+    [
+        pytest.param(cluster(*THREE, dead="m3"), damaged("m3", running=True), "remove:3 stop back_up add", id="crash loop"),
+        pytest.param(cluster(*THREE, dead="m3"), damaged("m3", data="unknown"), "remove:3 back_up add", id="unreadable log"),
+        pytest.param(cluster(*THREE[:2]), host("m3", data="unknown", running=True), "stop back_up add", id="killed after the removal"),
+        pytest.param(cluster(*THREE[:2]), host("m3"), "add", id="killed after the backup"),
+        pytest.param(cluster(*THREE[:2], unstarted("m3")), damaged("m3", data="empty"), "", id="killed after the addition"),
+        pytest.param(cluster(*THREE[:2], entry("m3", learner=True)), host("m3", data="own", running=True), "", id="learner runs"),
+        pytest.param(cluster(*THREE), damaged("m3", running=True), "", id="member answers again"),
+    ],
+)
+def test_rejoin(before: Cluster, member: Host, steps: str) -> None:
+    assert verbs(_member_plan.rejoin(before, member)) == steps
+
+
+def test_rejoin_refuses_a_member_that_is_only_down() -> None:
+    with pytest.raises(Refused, match="shows no damaged data"):
+        _member_plan.rejoin(cluster(*THREE, dead="m3"), host("m3", data="own"))
+
+
+def test_rejoin_needs_all_other_members_or_removes_the_damaged_ones() -> None:
+    before = cluster(*THREE, entry("m4"), entry("m5"), dead="m3 m4")
+    with pytest.raises(Refused, match="Bring back m4"):
+        _member_plan.rejoin(before, damaged("m3"))
+    assert verbs(_member_plan.rejoin(before, damaged("m3"), replaces=["m4"])) == "remove:4 remove:3 back_up add"

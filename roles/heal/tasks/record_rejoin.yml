@@ -1,0 +1,8 @@
+---
+- name: Record that the members have joined again
+  quorate.kubernetes.etcd_healing:
+    directory: "{{ __heal_directory }}"
+    rejoin: "{{ __heal_decided.rejoin }}"
+    state: rejoined
+  # One record for all hosts.
+  run_once: true
