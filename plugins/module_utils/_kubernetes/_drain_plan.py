@@ -10,7 +10,7 @@ import time
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _readiness
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
 
 EVICT, LEAVE, REFUSE, AWAIT = "evict", "leave", "refuse", "await"
 RETRY, FAILED = "retry", "failed"
@@ -234,8 +234,9 @@ def after_eviction_error(status: int, details: Mapping[str, Any], message: str =
         message: the error message.
     """
     causes = {cause.get("reason") for cause in details.get("causes") or []}
+    # 429 means a budget, and 500 a webhook that is down or two budgets.
     # 404 and 409 mostly mean that the pod is gone. But they can be about its budget too, so only the next list of pods tells.
-    if status in (*_client.TRANSIENT_STATUSES, 404, 409):
+    if status in (0, 404, 408, 409, 429, 500, 502, 503, 504):
         return RETRY
     # A terminating namespace deletes its pods by itself. A budget forbids evictions while its controller lags behind.
     return RETRY if causes & {"NamespaceTerminating", "DisruptionBudget"} or "poddisruptionbudget.policy" in message.lower() else FAILED

@@ -180,7 +180,8 @@ def waiting_failed(state: str, lines: Sequence[str], *, seconds: float) -> str:
             f"The cloud controller manager has not initialized all nodes within {seconds:g} s: {'. '.join(lines)}. Its log says why. It has to find "
             "a machine with the name and the address of each node. Nodes that took pods before take them again."
         )
-    goal = f"The nodes could not be {state}" if state in ("cordoned", "drained") else "The nodes are not ready"
+    goals = {"cordoned": "The nodes could not be cordoned", "drained": "The nodes could not be drained"}
+    goal = goals.get(state, "The nodes are not ready")
     rest = " They stay as they are; remove the cause and run again."
     shown = [*lines[:SHOWN_WAITING], *([f"And {len(lines) - SHOWN_WAITING} more"] if lines[SHOWN_WAITING:] else [])]
     return f"{goal} within {seconds:g} s: " + ". ".join(shown) + "." + rest
