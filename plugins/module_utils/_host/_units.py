@@ -126,7 +126,9 @@ def last_start(unit: str, state: UnitState, *, since: float = 0.0) -> Start:
     *earlier, last = _starts(unit, since) or [Start()]
     is_young = (last.ended if state.ended else time.time()) - last.began < YOUNG_SECONDS
     if earlier and state.restarts and is_young and not _failure_cause.causes(last.lines):
-        return dataclasses.replace(earlier[-1], ended=last.ended)
+        # The rate limit of journald drops the output of later starts, if each one prints long stack traces.
+        series = [one for one in reversed(earlier[-state.restarts :]) if last.began - one.ended < YOUNG_SECONDS]
+        return dataclasses.replace(next((one for one in series if _failure_cause.causes(one.lines)), earlier[-1]), ended=last.ended)
     return last
 
 

@@ -116,6 +116,13 @@ def test_journal_of_the_start_that_has_failed(
     assert _units.why_failed("x.service") == expected
 
 
+@pytest.mark.parametrize(("restarts", "expected"), [(2, "panic: old"), (1, "second")])
+def test_cause_of_an_earlier_automatic_restart_counts(programs: Callable[[str, str], Path], restarts: int, expected: str) -> None:
+    entries = [*of_start("a", "panic: old"), *of_start("b", "second"), *of_start("c", "third")]
+    install_journal(programs, entries, state=f"ActiveState=failed NRestarts={restarts}")
+    assert _units.why_failed("x.service") == expected
+
+
 def test_journal_before_the_start_does_not_count(programs: Callable[[str, str], Path]) -> None:
     install_journal(programs, of_start("a", "panic: old", age=60), state="ActiveState=failed")
     assert _units.why_failed("x.service", since=time.time() - 30) == ""
