@@ -155,7 +155,7 @@ host-image: setup ## build the image of the containers
 
 .PHONY: integrated-binaries
 integrated-binaries: setup ## download or build the programs for the integration tests
-	@$(LAB) binaries --only etcd kubernetes otelcol_contrib --etcd $(TESTED_ETCD)
+	@$(LAB) binaries --only etcd kubernetes otelcol_contrib flannel cni_plugins --etcd $(TESTED_ETCD)
 
 .PHONY: integration
 integration: integrated-binaries ## test modules with real etcd, API server and systemd

@@ -25,6 +25,7 @@ def _note(
     *,
     actions: Mapping[str, str],
     reasons: Mapping[str, str],
+    repairs: Mapping[str, str],
     downtimes: Mapping[str, Sequence[float]],
 ) -> None:
     host = notes.task.host
@@ -38,7 +39,7 @@ def _note(
                 name=one.name,
                 action=action,
                 content=dataclasses.asdict(one),
-                reason=reasons.get(one.name, ""),
+                reason="; ".join(found[one.name] for found in (reasons, repairs) if one.name in found),
                 downtime=downtimes.get(one.name, ()) if action == _plan.RESTART else (),
                 serves=serves,
             )
@@ -82,7 +83,7 @@ class ActionModule(_host_action.HostAction):
             # These reasons quote the observation of the host.
             planned = {one.name: _plan.restart_reason(steps) for one, steps in zip(components, plans)}
             # They count if the host never answers.
-            _note(self.notes, components, actions={}, reasons=_progress.reasons(planned, components), downtimes={})
+            _note(self.notes, components, actions={}, reasons=_progress.reasons(planned, components), repairs={}, downtimes={})
             self.notes.save()
         arguments = _options.Components.for_module(self._task.args)
         result: dict[str, Any] = self._execute_module("quorate.kubernetes.components", module_args=arguments, task_vars=task_vars)
@@ -102,7 +103,10 @@ class ActionModule(_host_action.HostAction):
             result["observation"] = returned
         if apply and ("reasons" in result or not result.get("failed")):
             self.notes.changes.clear()
-            _note(self.notes, components, actions=actions, reasons=reasons, downtimes=_restarts.downtimes(returned, before))
+            repairs = _progress.reasons(result.get("repairs"), components)
+            _note(
+                self.notes, components, actions=actions, reasons=reasons, repairs=repairs, downtimes=_restarts.downtimes(returned, before)
+            )
         # The summary of a check has the reasons.
         if not result.get("failed") and not self._task.check_mode:
             self._display_lines(_progress.explanations(host, reasons))

@@ -103,6 +103,7 @@ class Component(_Component, total=False):
     named_keys: list[str]  # keys and CA bundles that its files name
     altered: list[str]  # files that somebody has changed or deleted
     drift: list[str]  # effects of its start that something has undone
+    repairs: list[str]  # differences that are repaired without a start
 
 
 class Certificate(TypedDict):
@@ -162,11 +163,32 @@ class Network(_Network, total=False):
     virtual_address: VirtualAddress
 
 
-class PodNetwork(TypedDict):
+class TunnelEnd(TypedDict):
+    mac: str
+    host: str  # the address to which the packets are sent
+
+
+class Tunnel(TypedDict):
+    """The interface of vxlan for IPv4."""
+
+    vni: int
+    port: int
+    mac: str
+    local: str
+    routes: int  # to how many other nodes the host has a route
+    sends_to: dict[str, TunnelEnd]  # for each silent subnet
+
+
+class _PodNetwork(TypedDict):
     subnet: str
     stale: str  # why its pods need new addresses
     silent: list[str]  # subnets of nodes that do not answer, only for the playbook status
     confined: bool  # nodes answer the host, but none of its pods
+
+
+class PodNetwork(_PodNetwork, total=False):
+    subnet_ipv6: str
+    tunnel: Tunnel  # only for the playbook status
 
 
 class NodeMetadata(TypedDict):

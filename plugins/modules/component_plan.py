@@ -75,7 +75,8 @@ action:
   sample: restart
 actions:
   description:
-    - What happens to each component that has to be changed. V(restart), V(stop), V(start), V(reload), or V(update) if only its files change.
+    - What happens to each component that has to be changed. V(restart), V(stop), V(start), V(reload), V(repair), or V(update) if only its files change.
+    - V(repair) sets right what something else has changed in the pod network, while the component runs.
   returned: always
   type: dict
   sample: {kube-apiserver: restart, kube-scheduler: start}

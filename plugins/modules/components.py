@@ -283,7 +283,8 @@ plan:
   sample: ["write /etc/hello/index.html (content)", "restart hello.service (changed: /etc/hello/index.html)"]
 actions:
   description:
-    - What happens to each component that has to be changed. V(restart), V(stop), V(start), V(reload), or V(update) if only its files change.
+    - What happens to each component that has to be changed. V(restart), V(stop), V(start), V(reload), V(repair), or V(update) if only its files change.
+    - V(repair) sets right what something else has changed in the pod network, while the component runs.
   returned: always
   type: dict
   sample: {kube-apiserver: restart, kube-scheduler: start}
@@ -292,6 +293,11 @@ reasons:
   returned: when the host was contacted
   type: dict
   sample: {kube-apiserver: "changed: flag --event-ttl"}
+repairs:
+  description: Internal. What is repaired while each component runs.
+  returned: when the host was contacted
+  type: dict
+  sample: {flanneld: the bridge cni0 is down}
 step:
   description:
     - Deprecated. Use RV(actions).
@@ -440,6 +446,8 @@ def work(components: list[_model.Component], params: Mapping[str, Any], *, apply
             result["diff"] += one.diffs()
             if reason := _plan.restart_reason(one.steps):
                 result["reasons"][component.name] = reason
+            if reason := _plan.repair_reason(one.steps):
+                result["repairs"][component.name] = reason
             result["changed"] = bool(result["plan"])
             if apply:
                 if not params["allow_restart"]:
@@ -458,7 +466,7 @@ def work(components: list[_model.Component], params: Mapping[str, Any], *, apply
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    result: dict[str, Any] = {"changed": False, "plan": [], "diff": [], "reasons": {}}
+    result: dict[str, Any] = {"changed": False, "plan": [], "diff": [], "reasons": {}, "repairs": {}}
     try:
         components = [_model.parse(entry) for entry in module.params["components"]]
         module.no_log_values.update(_model.secret_words(components))

@@ -87,13 +87,15 @@ class ComponentOnHost:
         """Run all steps of the plan that come before the start. This may stop the unit and remove files."""
         self._record_plan()
         self._carry_out()
-        if self.facts.drift:
+        if self.has_step("start", "restart"):
             _drift.prepare_start(self._component.name)
 
     def finish(self, *, wait: bool) -> None:
-        """Wait until the component is ready, and update its record."""
+        """Wait until the component is ready, make its repairs, and update its record."""
         if wait and self._component.state == _model.STARTED:
             self._wait_ready()
+        if wait if self.started_at else self.has_step(_plan.REPAIR):
+            _drift.repair(self._component.name)
         self._record_result()
 
     def roll_back(self, error: Exception) -> Exception:

@@ -4,6 +4,7 @@
 """Private to quorate.kubernetes: finds effects of a running component that something else has undone. Starting it again restores them.
 
 Some differences survive a start, such as a value that the kernel prints in another way. The record of the component lists those as C(settled).
+Others need no start, and are B(repaired) while the component runs.
 """
 
 from __future__ import annotations
@@ -16,8 +17,8 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _system
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _pod_network
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _system, _units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _flanneld, _rules
 
 FORWARDING = "net.ipv4.ip_forward"
 """No pod is reachable without it, so a wrong value never counts as settled."""
@@ -26,8 +27,10 @@ OF_KUBE_PROXY = "net.netfilter.nf_conntrack_"
 """kube-proxy sets these at its start, from its own configuration."""
 
 
-def of(name: str, record: Mapping[str, Any]) -> list[str]:
+def of(name: str, record: Mapping[str, Any], *, pid: int = 0) -> list[str]:
     """What a component that runs has lost, a sentence each."""
+    if name == _flanneld.COMPONENT:
+        return _flanneld.losses(pid)
     return [one for one in differences(name, record.get("files", [])) if one not in record.get("settled", [])]
 
 
@@ -40,15 +43,30 @@ def differences(name: str, files: Sequence[str]) -> list[str]:
 
 def settled(name: str, files: Sequence[str]) -> list[str]:
     """The differences right after a start, which another one would not change."""
-    if name in (_pod_network.COMPONENT, "kube-proxy", *_component_table.tables()):
+    if name in ("kube-proxy", *_component_table.tables()):
         return []
     return [one for one in differences(name, files) if not one.startswith(f"{FORWARDING} ")]
 
 
+def repairs(name: str, *, pid: int) -> list[str]:
+    """What is repaired while a component runs, a sentence each."""
+    return _flanneld.repairs(pid) if name == _flanneld.COMPONENT else []
+
+
+def repair(name: str) -> None:
+    """Also after each start, which may have changed what the running pods should have."""
+    if name == _flanneld.COMPONENT:
+        _flanneld.repair(_pid(name))
+
+
 def prepare_start(name: str) -> None:
-    """Remove what a component that has lost something would take over."""
-    if name == _pod_network.COMPONENT:
-        _pod_network.remove_damaged_tunnels()
+    """Remove what a component would take over at its start, although it differs from its settings."""
+    if name == _flanneld.COMPONENT:
+        _flanneld.prepare_start(_pid(name))
+
+
+def _pid(name: str) -> int:
+    return _units.unit_states([f"{name}.service"])[f"{name}.service"].pid
 
 
 def remove_effects(name: str) -> None:
@@ -63,7 +81,7 @@ def _table(table: str) -> list[str]:
         return f"table {table}" in _host.run(["nft", "list", "tables"], timeout=10).out.splitlines()
 
     try:
-        # kube-proxy is healthy a moment before it has written its rules.
+        # A component may be ready a moment before it has written its rules.
         return [] if _host.wait_until(exists, timeout=3, poll=0.5) else [f"the table {table} of nftables is missing"]
     except _host.HostError:
         return []
@@ -92,12 +110,6 @@ def kernel_settings(lines: Sequence[str], root: str = "/proc/sys") -> Iterator[s
 
 def _modules(files: Sequence[str]) -> Iterator[str]:
     yield from (f"the kernel module {name} is not loaded" for name in _system.unloaded(_lines(files, "/etc/modules-load.d")))
-
-
-def _proxy_rules(files: Sequence[str]) -> Iterator[str]:
-    """kube-proxy notices by itself that its rules of iptables are gone. With nftables it does only at the next change of a Service."""
-    if "mode: nftables" in _lines(files, "/etc/kubernetes/kube-proxy"):
-        yield from _table("ip kube-proxy")
 
 
 def _swap(_files_of_component: Sequence[str]) -> Iterator[str]:
@@ -132,8 +144,7 @@ def image_names(archive: str) -> list[str]:
 
 CHECKS: Mapping[str, Callable[[Sequence[str]], Iterator[str]]] = {
     "container-images": _images,
-    _pod_network.COMPONENT: lambda _files_of_component: iter(_pod_network.losses()),
-    "kube-proxy": _proxy_rules,
+    "kube-proxy": lambda files: iter(_rules.of_proxy(_lines(files, "/etc/kubernetes/kube-proxy"))),
     "kubernetes-swap-off": _swap,
     "systemd-modules-load": _modules,
     "systemd-sysctl": lambda files: kernel_settings(_lines(files, "/etc/sysctl.d")),

@@ -195,6 +195,7 @@ class Facts:
         replaced: invocation ID of the process that an earlier run was going to restart.
         reloaded: digest of the reloadable files that the process has read last.
         drift: effects of its start that something else has undone, a sentence each.
+        repairs: differences that are repaired without a start, a sentence each.
         unit_text: content of its unit file. It is known only on the host, because a flag may be a secret.
     """
 
@@ -206,6 +207,7 @@ class Facts:
     replaced: str = ""
     reloaded: str = ""
     drift: tuple[str, ...] = ()
+    repairs: tuple[str, ...] = ()
     unit_text: str = ""
 
 
@@ -314,4 +316,5 @@ def facts_from_observation(component: Component, observation: _host_observation.
         replaced=found.get("replaced", ""),
         reloaded=found.get("reloaded", ""),
         drift=tuple(found.get("drift", ())),
+        repairs=tuple(found.get("repairs", ())),
     )

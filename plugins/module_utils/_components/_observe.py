@@ -78,7 +78,9 @@ def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]], dige
         for path in record.get("watch", []):
             # For a symbolic link the content of its target matters.
             files.setdefault(path, _file_facts(os.path.realpath(path), digests))
-        unit: Any = dataclasses.asdict(_unit(states[f"{name}.service"], files[inputs_path], inputs_path))
+        state = states[f"{name}.service"]
+        is_at_work = record and state.active == "active"
+        unit: Any = dataclasses.asdict(_unit(state, files[inputs_path], inputs_path))
         components[name] = {
             "unit": unit,
             "directories": {path: _files.directory_state(path) for path in record.get("directories", [])},
@@ -88,7 +90,8 @@ def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]], dige
             "reloaded": record.get("reloaded", ""),
             "named_keys": named_keys(record.get("files", [])),
             "altered": [path for path in record.get("files", []) if _is_altered(files[path], record.get("digests", {}).get(path))],
-            "drift": _drift.of(name, record) if record and states[f"{name}.service"].active == "active" else [],
+            "drift": _drift.of(name, record, pid=state.pid) if is_at_work else [],
+            "repairs": _drift.repairs(name, pid=state.pid) if is_at_work else [],
         }
     return {"files": files, "components": components}
 

@@ -15,6 +15,7 @@ from collections.abc import Collection, Iterator, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _processes
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _flanneld
 
 Found = Iterator[tuple[str, str]]
 """Reasons, each with NAMESPACE/NAME of a pod, or an empty text if its name is unknown."""
@@ -29,7 +30,7 @@ PACKAGES = ("containerd", "crio", "docker", "runc")
 def observe(versions: Mapping[str, str]) -> dict[str, list[str]]:
     """The section C(outdated_pods) of an observation. C(versions) has the wanted version of each package."""
     pods: dict[str, set[str]] = {}
-    for reason, pod in (*of_runtime(versions),):
+    for reason, pod in (*of_runtime(versions), *_flanneld.outdated_pods()):
         pods.setdefault(reason, set()).add(pod)
     return {reason: sorted(filter(None, pods[reason])) for reason in sorted(pods)}
 

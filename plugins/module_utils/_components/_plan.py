@@ -28,6 +28,7 @@ if TYPE_CHECKING:
 UNCHANGED = "unchanged"
 START = "start"
 RESTART = "restart"
+REPAIR = "repair"
 
 FLAG_LINE = re.compile(r'"?(--[\w.-]+)=')
 PROGRAM_LINE = re.compile(r"ExecStart=\S+")
@@ -39,7 +40,7 @@ class ComponentStep:
 
     Attributes:
         verb: C(user), C(directory), C(write), C(attributes), C(remove), C(inputs), C(enable), C(disable), C(start),
-            C(reload), C(restart) or C(stop).
+            C(reload), C(repair), C(restart) or C(stop).
         target: path, user or unit.
         reason: why it is necessary, for people.
     """
@@ -110,6 +111,8 @@ def _plan_unit(component: Component, facts: Facts, digest: str) -> list[Componen
     elif reason := _why_reload(component, facts):
         # A unit that is still starting cannot be reloaded, and may have read the old files.
         steps.append(ComponentStep("reload" if unit.active == "active" else "restart", component.service, reason))
+    if facts.repairs:
+        steps.append(ComponentStep(REPAIR, component.service, "; ".join(facts.repairs)))
     return steps
 
 
@@ -200,11 +203,17 @@ def restart_reason(steps: Iterable[ComponentStep]) -> str:
     return next((step.reason for step in steps if step.verb == RESTART), "")
 
 
+def repair_reason(steps: Iterable[ComponentStep]) -> str:
+    """What the steps repair in place; empty if nothing."""
+    return next((step.reason for step in steps if step.verb == REPAIR), "")
+
+
 def actions(components: Iterable[Component], plans: Iterable[Sequence[ComponentStep]]) -> dict[str, str]:
-    """Action for each component that has steps: C(restart), C(stop), C(start), C(reload), or C(update) if only its files change."""
+    """Action for each component that has steps: C(restart), C(stop), C(start), C(reload), C(repair), or C(update) if only its files change."""
     found = {component.name: {step.verb for step in steps} for component, steps in zip(components, plans) if steps}
     return {
-        name: next((verb for verb in ("restart", "stop", "start", "reload") if verb in verbs), "update") for name, verbs in found.items()
+        name: next((verb for verb in ("restart", "stop", "start", "reload", REPAIR) if verb in verbs), "update")
+        for name, verbs in found.items()
     }
 
 

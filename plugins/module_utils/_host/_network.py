@@ -1,12 +1,11 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: addresses, routes and sockets of a host. They are read from the kernel, because small images lack the program ip."""
+"""Private to quorate.kubernetes: addresses and sockets of a host. They are read from the kernel, because small images lack the program ip."""
 
 from __future__ import annotations
 
 import contextlib
-import dataclasses
 import errno
 import ipaddress
 import os
@@ -16,16 +15,12 @@ import socket
 import struct
 import sys
 import time
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable
 from typing import TypeVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _netlink
 
-# From linux/netlink.h, linux/rtnetlink.h and linux/if_addr.h.
-_NEW_ADDRESS, _GET_ADDRESS, _DUMP_REQUEST, _LOCAL, _LABEL = 20, 22, 0x301, 2, 3
-_HEADER, _ADDRESS_HEADER, _ATTRIBUTE = struct.Struct("=IHHII"), struct.Struct("=BBBBI"), struct.Struct("=HH")
 _LISTENING = {"tcp": "0A", "udp": "07"}
-_PERMANENT = 0x4
 _ADVERTISED_GATEWAY = 0x40002  # RTF_ADDRCONF and RTF_GATEWAY
 _ARP, _ARP_PACKET = 0x0806, struct.Struct("!HHBBH6s4s6s4s")
 _NETWORK_NAMESPACE = 0x40000000
@@ -33,28 +28,9 @@ _NETWORK_NAMESPACE = 0x40000000
 Result = TypeVar("Result")
 
 
-@dataclasses.dataclass(frozen=True)
-class Route:
-    """A route of the main table. Its gateway may be empty."""
-
-    network: str
-    gateway: str
-    interface: str
-
-
 def addresses() -> list[tuple[str, ipaddress.IPv4Interface]]:
     """All IPv4 addresses, each with the name of its interface."""
-    found: list[tuple[str, ipaddress.IPv4Interface]] = []
-    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE) as kernel:
-        request = _ADDRESS_HEADER.pack(socket.AF_INET, 0, 0, 0, 0)
-        kernel.send(_HEADER.pack(_HEADER.size + len(request), _GET_ADDRESS, _DUMP_REQUEST, 1, 0) + request)
-        while True:
-            for kind, body in _parts(kernel.recv(1 << 16), _HEADER):
-                if kind != _NEW_ADDRESS:
-                    return found
-                attributes = dict(_parts(body[_ADDRESS_HEADER.size :], _ATTRIBUTE))
-                name = attributes.get(_LABEL, b"").rstrip(b"\0").decode("utf-8", "replace")
-                found.append((name, ipaddress.IPv4Interface((attributes[_LOCAL], body[1]))))
+    return [(one.label, one.address) for one in _netlink.addresses(socket.AF_INET) if isinstance(one.address, ipaddress.IPv4Interface)]
 
 
 def ipv6_addresses() -> dict[str, str]:
@@ -82,15 +58,6 @@ def owner(address: str, *, interface: str) -> str:
                 if sender == wanted:
                     return str(hardware.hex(":"))
     return ""
-
-
-def _parts(data: bytes, header: struct.Struct) -> Iterator[tuple[int, bytes]]:
-    """Type and content of the messages or attributes of netlink. Each begins with its length, and is padded to four bytes."""
-    start = 0
-    while start + header.size <= len(data):
-        length, kind = header.unpack_from(data, start)[:2]
-        yield kind, data[start + header.size : start + length]
-        start += max(header.size, (length + 3) & ~3)
 
 
 def login_address() -> str:
@@ -129,18 +96,6 @@ def _address(digits: str) -> str:
     return "0.0.0.0" if parsed.is_unspecified else str(getattr(parsed, "ipv4_mapped", None) or parsed)  # noqa: S104 - nothing is bound
 
 
-def routes() -> list[Route]:
-    return [
-        Route(f"{_address(network)}/{bin(int(mask, 16)).count('1')}", _address(gateway) if int(gateway, 16) else "", interface)
-        for interface, network, gateway, *_others, mask in (row[:8] for row in _table("route"))
-    ]
-
-
-def permanent_neighbours(interface: str) -> set[str]:
-    """The addresses that a program has put into the ARP table of an interface."""
-    return {row[0] for row in _table("arp") if row[5] == interface and int(row[2], 16) & _PERMANENT}
-
-
 def _table(name: str, *, heading: bool = True) -> list[list[str]]:
     return [line.split() for line in (_files.read_file(f"/proc/net/{name}") or b"").decode("utf-8", "replace").splitlines()[int(heading) :]]
 
@@ -169,7 +124,7 @@ def silent(targets: Iterable[str], *, port: int, timeout: float) -> set[str]:
 
 def inside(namespace: str, look: Callable[[], Result]) -> Result:
     """Call a function in the network namespace of this file. Its sockets are in that namespace, but /proc/net is still that of the host."""
-    # Not at the top: only the playbook status gets here, and a Python may be built without ctypes.
+    # Not at the top: a run without changes does not get here, and a Python may be built without ctypes.
     import concurrent.futures
     import ctypes
 

@@ -7,30 +7,20 @@ from __future__ import annotations
 
 import contextlib
 import functools
-import glob
 import ipaddress
 import os
-import re
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _network, _units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _network
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _flanneld, _model, _pods, _reservations
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._tunnel_plan import Kernel
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Node, PodNetwork
+    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Node, PodNetwork, Tunnel
 
-SUBNET_FILE = "/run/flannel/subnet.env"
-NODE_SETTINGS = "/etc/kubernetes/flanneld/net-conf.json"
-"""Only nodes that get their subnet from their Node have this file."""
-
-COMPONENT = "flanneld"
-SERVICE = f"{COMPONENT}.service"
 DELETED = "its Node was deleted"
 BRIDGE = "cni0"
-TUNNEL = re.compile(r"flannel\.\d+")
-
-NAMESPACES = ("/run/netns/*", "/run/docker/netns/*")
-"""Where container runtimes keep the networks of pods."""
 
 PROBED_PEERS, PROBING_PODS = 16, 3
 PROBE_PORTS = (9, 10250)
@@ -38,16 +28,7 @@ PROBE_PORTS = (9, 10250)
 PROBE_SECONDS = 1.5
 
 
-def subnet(path: str = SUBNET_FILE) -> str:
-    """The subnet from which new pods get their addresses; empty if flannel has none."""
-    found = re.search(rb"(?m)^FLANNEL_SUBNET=(\S+)$", _files.read_file(path) or b"")
-    try:
-        return str(ipaddress.IPv4Interface(found[1].decode()).network) if found else ""
-    except ValueError:
-        return ""
-
-
-def observe(node: Node | None, *, deleted: bool, probe: bool, components: Collection[str] = (COMPONENT,)) -> PodNetwork | None:
+def observe(node: Node | None, *, deleted: bool, probe: bool, components: Collection[str] = (_flanneld.COMPONENT,)) -> PodNetwork | None:
     """The section C(pod_network) of an observation. None if the host has no subnet.
 
     Args:
@@ -56,21 +37,30 @@ def observe(node: Node | None, *, deleted: bool, probe: bool, components: Collec
         probe: whether to connect to other nodes through the tunnel.
         components: those that the host has. Nothing is known about a CNI of the user, but a new Node gets a new subnet.
     """
-    if COMPONENT not in components:
+    if _flanneld.COMPONENT not in components:
         return {"subnet": "", "stale": DELETED, "silent": [], "confined": False} if deleted and "kubelet" in components else None
-    own = subnet()
-    if not own:
+    subnets, cni = _flanneld.read_subnets(), _flanneld.read_cni()
+    if subnets is None:
         return None
-    assigned = node.get("spec", {}).get("podCIDR") if node and os.path.exists(NODE_SETTINGS) else None
-    bridges = [str(address.network) for name, address in _network.addresses() if name == BRIDGE]
-    peers = _next_peers(own) if probe else {}
+    kernel = _flanneld.kernel(with_entries=probe)
+    own, *own_ipv6 = (str(one.network) for one in subnets.gateways)
+    assigned = node.get("spec", {}).get("podCIDR") if node and os.path.exists(_model.NODE_SETTINGS) else None
+    peers = _next_peers(subnets, kernel) if probe else {}
     silent = _silent(peers)
-    return {
+    stale = why_stale(own, assigned=assigned, bridges=_subnets_of_pods(subnets, cni, kernel, version=4), deleted=deleted)
+    for one in own_ipv6:
+        stale = stale or why_stale(one, assigned=None, bridges=_subnets_of_pods(subnets, cni, kernel, version=6), deleted=False)
+    found: PodNetwork = {
         "subnet": own,
-        "stale": why_stale(own, assigned=assigned, bridges=bridges, deleted=deleted),
+        "stale": stale,
         "silent": sorted(peers[peer] for peer in silent),
         "confined": _are_pods_confined(own, peers.keys() - silent),
     }
+    if own_ipv6:
+        found["subnet_ipv6"] = own_ipv6[0]
+    if probe and (tunnel := _tunnel(subnets, kernel, silent={peer: peers[peer] for peer in silent})):
+        found["tunnel"] = tunnel
+    return found
 
 
 def why_stale(own: str, *, assigned: str | None, bridges: list[str], deleted: bool) -> str:
@@ -82,13 +72,42 @@ def why_stale(own: str, *, assigned: str | None, bridges: list[str], deleted: bo
     return f"its subnet has changed from {former} to {wanted}" if former else ""
 
 
-def _next_peers(own: str) -> dict[str, str]:
+def _subnets_of_pods(subnets: _model.Subnets, cni: _model.Cni | None, kernel: Kernel, *, version: int) -> list[str]:
+    """The networks of the bridge. Those that something has only added beside pods of the right subnet are left to a repair in place."""
+    bridge = kernel.links.get(cni.bridge if cni else BRIDGE)
+    networks = [one.network for one in (kernel.addresses_of(bridge) if bridge else ()) if one.version == version]
+    reserved = [address for address in (_reservations.read(cni) if cni else ()) if address.version == version]
+    others = [address for address in reserved if not any(address in one.network for one in subnets.gateways)]
+    # The plugin refuses new pods only beside another address of IPv4.
+    blocks_pods = version == 4 and len(others) == len(reserved)
+    return [str(network) for network in networks if blocks_pods or any(address in network for address in others)]
+
+
+def _next_peers(subnets: _model.Subnets, kernel: Kernel) -> dict[str, str]:
     """Address and subnet of the next nodes. So each node is probed by some others, however large the cluster is."""
-    routes = [route for route in _network.routes() if TUNNEL.fullmatch(route.interface)]
-    peers = {route.gateway: route.network for route in routes if route.gateway}
-    start = ipaddress.IPv4Network(own).network_address
+    tunnels = {link.number for link in kernel.links.values() if link.vxlan}
+    peers = {route.gateway: route.network for route in _flanneld.routes_to_nodes(subnets, kernel) if route.link in tunnels}
+    start = ipaddress.IPv4Address(subnets.gateways[0].ip)
     order = sorted(peers, key=lambda peer: (ipaddress.IPv4Address(peer) < start, ipaddress.IPv4Address(peer)))
     return {peer: peers[peer] for peer in order[:PROBED_PEERS]}
+
+
+def _tunnel(subnets: _model.Subnets, kernel: Kernel, *, silent: dict[str, str]) -> Tunnel | None:
+    """The tunnel of vxlan for IPv4. C(silent) has the address and the subnet of each node that does not answer."""
+    numbers = {one.link for one in kernel.addresses if one.address.ip == subnets.gateways[0].network.network_address}
+    link = max((link for link in kernel.links.values() if link.number in numbers and link.vxlan), default=None)
+    if link is None or link.vxlan is None:
+        return None
+    macs = {one.address: one.mac for one in kernel.neighbours if one.link == link.number}
+    hosts = {one.mac: one.address for one in kernel.forwarding if one.link == link.number}
+    return {
+        "vni": link.vxlan.vni,
+        "port": link.vxlan.port,
+        "mac": link.mac,
+        "local": link.vxlan.local,
+        "routes": sum(1 for _route in _flanneld.routes_to_nodes(subnets, kernel)),
+        "sends_to": {subnet: {"mac": macs.get(peer, ""), "host": hosts.get(macs.get(peer, ""), "")} for peer, subnet in silent.items()},
+    }
 
 
 def _silent(peers: Collection[str]) -> set[str]:
@@ -101,7 +120,7 @@ def _silent(peers: Collection[str]) -> set[str]:
 def _are_pods_confined(own: str, peers: Collection[str]) -> bool:
     """Whether nodes that answer the host answer none of its pods. Only the packets of pods are forwarded, so other rules filter them."""
     tried = 0
-    for namespace in sorted(path for pattern in NAMESPACES for path in glob.glob(pattern)) if peers else ():
+    for namespace in _pods.namespace_paths() if peers else ():
         # A pod may end at any time.
         with contextlib.suppress(OSError, ImportError):
             if tried < PROBING_PODS and _is_of_pod(namespace, own):
@@ -114,48 +133,3 @@ def _are_pods_confined(own: str, peers: Collection[str]) -> bool:
 def _is_of_pod(namespace: str, own: str) -> bool:
     addresses = dict(_network.inside(namespace, _network.addresses))
     return BRIDGE not in addresses and any(one.ip in ipaddress.IPv4Network(own) for one in addresses.values())
-
-
-def losses() -> list[str]:
-    """What flanneld has set up at its start, and does not set up again while it runs."""
-    if not subnet():
-        return [f"{SUBNET_FILE} is missing"]
-    return [loss for name in _tunnels() if (loss := _loss_of_tunnel(name))]
-
-
-def _tunnels() -> list[str]:
-    """The interfaces of the backend vxlan."""
-    return sorted(name for name in os.listdir("/sys/class/net") if TUNNEL.fullmatch(name))
-
-
-def _loss_of_tunnel(name: str) -> str:
-    if not int(_files.read_file(f"/sys/class/net/{name}/flags") or b"0", 16) & 1:
-        return f"the interface {name} is down"
-    if name not in dict(_network.addresses()):
-        return f"the interface {name} has no address"
-
-    def unrouted() -> bool:
-        routed = {route.gateway for route in _network.routes() if route.interface == name}
-        # An interface that was down has lost its neighbours too, but not the addresses of the other ends of the tunnel.
-        return bool(_network.permanent_neighbours(name) - routed) if routed else _has_other_ends(name)
-
-    # flanneld adds the route of a new node last.
-    return "" if _host.wait_until(lambda: not unrouted(), timeout=0.5) else f"routes of the interface {name} are missing"
-
-
-def _has_other_ends(name: str) -> bool:
-    try:
-        return " dst " in _host.run(["bridge", "fdb", "show", "dev", name], check=False).out
-    except _host.HostError:
-        return bool(_network.permanent_neighbours(name))
-
-
-def remove_damaged_tunnels() -> None:
-    """Let the next start of flanneld set its interface up from nothing, without entries of former nodes."""
-    for name in filter(_loss_of_tunnel, _tunnels()):
-        # A running flanneld would create the interface again. It keeps no state, so it need not end in order.
-        _units.systemctl("stop", "--no-block", SERVICE)
-        _host.run(["systemctl", "kill", "--signal=KILL", SERVICE], check=False)
-        _units.systemctl("stop", SERVICE)
-        with contextlib.suppress(_host.HostError):
-            _host.run(["ip", "link", "delete", name])

@@ -16,7 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe as _components_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _processes, _units, _users
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _pod_network
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import SUBNET_FILE
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _apply as _pki_apply
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _observe as _pki_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _remains, _reset_plan
@@ -128,7 +128,7 @@ def can_be_removed(path: str) -> bool:
 
 
 def _runtime(directories: Sequence[str]) -> _reset_plan.Runtime:
-    subnets = (_files.read_file(_pod_network.SUBNET_FILE) or b"").decode("utf-8", "replace")
+    subnets = (_files.read_file(SUBNET_FILE) or b"").decode("utf-8", "replace")
     networks = {"-4": _remains.pod_network(subnets), "-6": _remains.pod_network(subnets, ipv6=True)}
     routes = "\n".join(output_of("ip", family, "route", "show", "root", network) for family, network in networks.items() if network)
     slices = _units.unit_states(["kubepods.slice"])

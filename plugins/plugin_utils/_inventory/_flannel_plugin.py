@@ -12,7 +12,9 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Cni
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel, _pod_network
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import NODE_SETTINGS, SMALLEST_IPV6_MTU, SUBNET_FILE
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._tunnel_plan import OVERHEAD
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _ports
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import KUBERNETES, Inventory
@@ -29,8 +31,8 @@ class Flannel(Plugin):
     """cluster_network: flannel."""
 
     packages = ("flannel_cni",)
-    ready_path = _pod_network.SUBNET_FILE
-    contents = (_pod_network.NODE_SETTINGS,)
+    ready_path = SUBNET_FILE
+    contents = (NODE_SETTINGS,)
     flags = ("flannel_flags",)
     common = ("flannel_backend", "flannel_network", "flannel_store")
 
@@ -73,6 +75,12 @@ class Flannel(Plugin):
     def dual_stack_problems(self, inventory: Inventory, node: str) -> Findings:
         if (backend := inventory.of(node, "flannel_backend", {}).get("Type", "vxlan")) not in DUAL_STACK_BACKENDS:
             yield f"the backend {show(backend)} of flannel has no IPv6", f"Set flannel_backend to one of {', '.join(DUAL_STACK_BACKENDS)}"
+        mtu = inventory.of(node, "flannel_backend", {}).get("MTU")
+        if isinstance(mtu, int) and backend != "host-gw" and mtu < (smallest := SMALLEST_IPV6_MTU + OVERHEAD.get(str(backend), 0)):
+            yield (
+                f"MTU {mtu} in flannel_backend leaves pods less than the {SMALLEST_IPV6_MTU} bytes that IPv6 needs",
+                f"Set it to {smallest} or more",
+            )
         for key in sorted(inventory.of(node, "flannel_network", {}).keys() & {"EnableIPv4", "EnableIPv6", "IPv6Network"}):
             yield f"flannel_network has {key}, which follows from cluster_pod_network_ipv6", f"Take {key} out of flannel_network"
 
@@ -95,7 +103,7 @@ class Flannel(Plugin):
 
     def change_problems(self, wanted: Mapping[str, Any], contents: Mapping[str, str | None]) -> Iterable[str]:
         # A damaged file cannot be compared. It is replaced.
-        present = _flannel.parse((contents.get(_pod_network.NODE_SETTINGS) or "").encode(), ignore_damaged=True)
+        present = _flannel.parse((contents.get(NODE_SETTINGS) or "").encode(), ignore_damaged=True)
         return _flannel.change_problems(wanted, present) if present else ()
 
     def cni_problems(self, first: Cni) -> Iterable[str]:

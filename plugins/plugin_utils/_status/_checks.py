@@ -90,7 +90,21 @@ CHECKS = (
         "Describe the node, or raise the maximum of the pool.",
     ),
     Check("workers", "Has the cluster a worker?", _workers.exist, "Boot a machine with the user data of a pool."),
-    Check("pod_network", "Do the pods of all nodes reach each other?", _pod_network.reach, "Open the firewall, then run `smoke_test`."),
+    Check(
+        "pod_interfaces",
+        "Do running pods have their bridge, MTU and hostPorts, and new ones free addresses?",
+        _pod_network.repairs,
+        "Run `site`.",
+    ),
+    Check(
+        "duplicates", "Has each node a subnet and a MAC address of its own?", _pod_network.duplicates, "Give one of the nodes a new one."
+    ),
+    Check(
+        "pod_network",
+        "Do the pods of all nodes reach each other?",
+        _pod_network.reach,
+        "Restart flanneld or open the firewall, then run `smoke_test`.",
+    ),
     Check("network_policies", "Are the NetworkPolicies enforced?", _pod_network.policies, "Set `cluster_network_policy: enforce`."),
     Check(
         "node_conditions",

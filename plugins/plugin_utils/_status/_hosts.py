@@ -10,6 +10,7 @@ from collections.abc import Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _pod_network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._control_plane import margin
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
@@ -105,9 +106,8 @@ def drift(facts: Facts) -> Iterator[Finding]:
     for (component, what), names in grouped(lost).items():
         if component == _component_table.POLICY_ENGINE:
             yield Finding(BROKEN, NETWORK, f"no NetworkPolicy is enforced on {show_hosts(names)}: {what}", playbook(facts, "site"), names)
-        elif component in _component_table.of_pod_network() or NEEDED_BY_PODS.search(what):
-            also = (NODES,) if facts.api.nodes and not facts.api.nodes.keys() >= set(names) else ()
-            yield Finding(BROKEN, NETWORK, f"pods on {show_hosts(names)} are cut off: {what}", playbook(facts, "site"), names, also=also)
+        elif component in _component_table.of_pod_network() or NEEDED_BY_PODS.search(what) or _pod_network.OF_PROXY.search(what):
+            yield _pod_network.difference(facts, what, names)
         else:
             yield Finding(WARNING, HOSTS, f"{what} on {show_hosts(names)}", playbook(facts, "site"), names)
     damaged = grouped((host.damage, name) for name, host in facts.hosts.items() if host.damage)

@@ -16,7 +16,7 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any, cast
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _problem
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _host_observation, _problem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_FOLDER
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation, Unit
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan
@@ -55,6 +55,24 @@ class Certificate:
 
 
 @dataclasses.dataclass(frozen=True)
+class Tunnel:
+    """The interface of vxlan of a node.
+
+    Attributes:
+        local: the address of the host that it uses.
+        routes: to how many other nodes the host has a route.
+        sends_to: the MAC address and the host that it has for each silent subnet.
+    """
+
+    vni: int
+    port: int
+    mac: str
+    local: str
+    routes: int
+    sends_to: Mapping[str, tuple[str, str]] = dataclasses.field(default_factory=dict)
+
+
+@dataclasses.dataclass(frozen=True)
 class Host:
     """What was observed on a host.
 
@@ -71,8 +89,11 @@ class Host:
         free: free bytes of its fullest disk.
         snapshot: time of the newest snapshot that its timer has saved, in seconds since the epoch; 0 if there is none.
         drift: what a running component has lost, each with the component.
+        repairs: what differs in its pod network, and needs no restart.
         damage: what the collection has installed and is missing or altered, a phrase each.
         subnet: the subnet of its pods; empty if it has none.
+        subnet_ipv6: the same for IPv6.
+        tunnel: its interface of vxlan.
         silent: subnets of other nodes that do not answer it.
         confined: whether its pods get no answer from nodes that answer the host.
         obstacles: what other software has set up against its pods, a sentence each.
@@ -97,8 +118,11 @@ class Host:
     free: float = math.inf
     snapshot: float = 0.0
     drift: tuple[tuple[str, str], ...] = ()
+    repairs: tuple[str, ...] = ()
     damage: tuple[str, ...] = ()
     subnet: str = ""
+    subnet_ipv6: str = ""
+    tunnel: Tunnel | None = None
     silent: tuple[str, ...] = ()
     confined: bool = False
     obstacles: tuple[str, ...] = ()
@@ -357,8 +381,11 @@ def host(result: Any, *, login: str, wanted: _cluster_topology.Host, plugin: str
         free=min([*observation["space"].values(), *(one["free"] for one in (etcd, events) if one)], default=math.inf),
         snapshot=newest_snapshot([etcd.get("snapshot")] if etcd else []),
         drift=tuple((name_of(name), text(lost)) for name, one in observation["components"].items() for lost in one.get("drift", ())),
+        repairs=tuple(text(what) for one in observation["components"].values() for what in one.get("repairs", ())),
         damage=tuple(map(text, _damage(observation, folders={*programs, CNI_FOLDER}))),
         subnet=text(network["subnet"]) if network else "",
+        subnet_ipv6=text(network.get("subnet_ipv6")) if network else "",
+        tunnel=_tunnel(network["tunnel"]) if network and "tunnel" in network else None,
         silent=tuple(map(text, network["silent"])) if network else (),
         confined=bool(network and network["confined"]),
         obstacles=tuple(_problem.printable(one.text) for one in obstacles),
@@ -370,6 +397,11 @@ def host(result: Any, *, login: str, wanted: _cluster_topology.Host, plugin: str
         addresses=tuple(observation["system"]["addresses"]),
         outdated_pods=_outdated_pods.of(observation),
     )
+
+
+def _tunnel(found: _host_observation.Tunnel) -> Tunnel:
+    sends_to = {text(subnet): (text(end["mac"]), text(end["host"])) for subnet, end in found["sends_to"].items()}
+    return Tunnel(int(found["vni"]), int(found["port"]), text(found["mac"]), text(found["local"]), int(found["routes"]), sends_to)
 
 
 def _damage(observation: Observation, *, folders: Collection[str]) -> Iterator[str]:

@@ -46,7 +46,8 @@ class Host(Server):
         state = self.state
         data = state["data"].get(OBJECTS.unit)
         kernel = {"modules": True, "cgroup": 2, "swap": False, "memory": 2**33, "memory_cgroup": True}
-        network = {"subnet": "10.244.0.0/24", "stale": "", "silent": [], "confined": False}
+        subnet = "10.{}.{}.0/24".format(*state["address"].split(".")[2:])
+        network = {"subnet": subnet, "stale": "", "silent": [], "confined": False}
         observation = {
             **observations.ordinary(state["address"]),
             **{section: state[section] for section in ("artifacts", "certificates", "files")},
@@ -101,6 +102,7 @@ class Host(Server):
         plans = _plan.plans(components, self.state)
         actions = _plan.actions(components, plans)
         result = {"changed": any(plans), "plan": [str(step) for steps in plans for step in steps], "actions": actions}
+        result["repairs"] = {one.name: reason for one, steps in zip(components, plans) if (reason := _plan.repair_reason(steps))}
         result["reasons"] = {one.name: reason for one, steps in zip(components, plans) if (reason := _plan.restart_reason(steps))}
         if given.get(CHECK):
             return result

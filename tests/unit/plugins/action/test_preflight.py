@@ -9,7 +9,7 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import preflight
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._pod_network import NODE_SETTINGS
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import NODE_SETTINGS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._immutable import SETTINGS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, Facts, Finding

@@ -22,11 +22,3 @@ CHANGED = f"its subnet has changed from {OLD} to {NEW}"
 )
 def test_why_stale(own, assigned, bridges, expected):
     assert _pod_network.why_stale(own, assigned=assigned, bridges=bridges, deleted=False) == expected
-
-
-@pytest.mark.parametrize(
-    ("text", "subnet"), [("FLANNEL_NETWORK=10.244.0.0/16\nFLANNEL_SUBNET=10.244.1.1/24\n", OLD), ("FLANNEL_SUBNET=10.2", ""), ("", "")]
-)
-def test_subnet(tmp_path, text, subnet):
-    (tmp_path / "subnet.env").write_text(text)
-    assert _pod_network.subnet(str(tmp_path / "subnet.env")) == subnet

@@ -50,6 +50,7 @@ def test_dual_stack_adds_a_family_and_changes_no_other_value():
         ({"masters_api_server_flags": {"service-cluster-ip-range": "fd00:10:96::/112,10.96.0.0/16"}}, "begins with IPv6"),
         ({"masters_api_server_flags": {"service-cluster-ip-range": ["10.96.0.0/16", "fd00:20::/112"]}}, "DNS has its address"),
         ({"flannel_backend": {"Type": "ipip"}}, "has no IPv6"),
+        ({"flannel_backend": {"Type": "vxlan", "MTU": 1300}}, "Set it to 1330 or more"),
         ({"flannel_network": {"EnableIPv6": False}}, "Take EnableIPv6 out"),
         ({"cluster_pools": {"web": {"network": "198.51.100.0/24", "maximum": 2}}}, "pools get no IPv6"),
         ({"cluster_kube_proxy": False}, "no Service would work"),

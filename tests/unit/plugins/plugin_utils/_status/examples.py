@@ -36,7 +36,13 @@ def topology(workers: int = 3, *, external: bool = False, **changes: Any) -> dic
     names = [f"w{number}" for number in range(1, workers + 1)]
     kinds |= {name: ["node", "worker", "containerd"] for name in names}
     hosts = {
-        name: {"kinds": kinds[name], "zone": "abc"[number % 3], "taints": [], "requirements": {"clock_skew": 5.0}}
+        name: {
+            "kinds": kinds[name],
+            "address": f"192.0.2.{number % 256}",
+            "zone": "abc"[number % 3],
+            "taints": [],
+            "requirements": {"clock_skew": 5.0},
+        }
         for number, name in enumerate(kinds)
     }
     return {
@@ -50,6 +56,7 @@ def topology(workers: int = 3, *, external: bool = False, **changes: Any) -> dic
         "etcd_replaced": {},
         "pools": {},
         "has_cloud_provider": False,
+        "fixed_settings": {},
         "masters": [*MASTERS],
         "workers": names,
         "nodes": [*MASTERS, *names],

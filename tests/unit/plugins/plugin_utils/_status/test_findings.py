@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+import shlex
 import time
 from typing import Any
 from unittest import mock
@@ -11,7 +12,15 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _findings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Addon, Certificate, Etcd, Member, Node, Server
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import (
+    Addon,
+    Certificate,
+    Etcd,
+    Member,
+    Node,
+    Server,
+    Tunnel,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Finding, Kind
 
 from .examples import DAY, MASTERS, NOW, UNREACHABLE, facts, host
@@ -304,6 +313,13 @@ def test_members_with_a_dropped_ca_lead_to_rotate_ca_and_not_to_a_lost_quorum() 
     assert finding.command.endswith("quorate.kubernetes.rotate_ca")
 
 
+def tunnels(**of_first: Any) -> dict[str, Any]:
+    """w2 gets no answer from w1, whose tunnel has these changes."""
+    first, second = (Tunnel(1, 4789, f"mac{number}", f"host{number}", routes=1) for number in (1, 2))
+    first = dataclasses.replace(first, **of_first)
+    return {"hosts": {"w1": {"subnet": "1", "tunnel": first}, "w2": {"subnet": "2", "silent": ("1",), "tunnel": second}}}
+
+
 def subnets(**silent: str) -> dict[str, Any]:
     """Each worker has the subnet of its number, and gets no answer from those with these numbers."""
     return {"hosts": {name: {"subnet": name[1], "silent": tuple(silent.get(name, ""))} for name in ("w1", "w2", "w3")}}
@@ -354,6 +370,39 @@ def subnets(**silent: str) -> dict[str, Any]:
             {"hosts": {"w1": {"damage": ("/a is missing", "/b is missing")}}},
             ["w hosts: w1: /a is missing, and 1 more difference"],
             id="files",
+        ),
+        pytest.param(
+            {"hosts": {"w1": {"repairs": ("2 leaked addresses",)}, "w2": {"repairs": ("253 leaked addresses, and no address is free",)}}},
+            [
+                "b network: no pod can start on w2: 253 leaked addresses, and no address is free",
+                "w network: fewer pods can start on w1: 2 leaked addresses",
+            ],
+            id="leaked addresses",
+        ),
+        pytest.param(
+            {"hosts": {"w1": {"drift": (("kube-proxy", "the table ip kube-proxy of nftables is missing"),)}}},
+            ["b network: Services do not work on w1: the table ip kube-proxy of nftables is missing"],
+            id="flushed firewall",
+        ),
+        pytest.param(
+            {"hosts": {name: {"subnet": name, "subnet_ipv6": "fd00::/64"} for name in ("w1", "w2")}},
+            ["b network: w1, w2 have the same subnet fd00::/64, so other nodes reach the pods of only one"],
+            id="one subnet twice",
+        ),
+        pytest.param(
+            tunnels(mac="mac2"),
+            ["b network: the tunnels of w1, w2 have the same MAC address mac2, as cloned machines may get from udev"],
+            id="clones",
+        ),
+        *(
+            pytest.param(tunnels(**changes), [f"b network: pods on w1 do not reach those on w2: {cause}"], id=cause)
+            for changes, cause in (
+                ({}, "a firewall may block UDP port 4789 between them"),
+                ({"vni": 2}, "its tunnel has VNI 2 and UDP port 4789, and theirs 1 and 4789"),
+                ({"sends_to": {"2": ("old", "host2")}}, "w1 sends to the MAC address old, but the tunnel of w2 has mac2"),
+                ({"sends_to": {"2": ("mac2", "host1")}}, "w1 sends the packets for w2 to host1, which is another node"),
+                ({"routes": 0}, "w1 has routes to only 0 of 1 other nodes"),
+            )
         ),
         pytest.param(subnets(), [], id="all answer"),
         pytest.param(subnets(w1="9"), [], id="node outside of the run"),
@@ -481,3 +530,11 @@ def test_outdated_checkout_hides_nothing_that_is_broken():
         (Kind.OTHER_AUTHORITIES, {"hosts": stopped, "api": {"servers": NO_ANSWER}}),
     ):
         assert [one[:5] for one in shown({**changes, "outdated": (Finding(kind, "It is old", "Update it"),)})] == ["b api", "w key"]
+
+
+def test_command_for_a_shared_subnet_deletes_one_lease() -> None:
+    hosts = {name: {"subnet": "10.244.1.0/24", "subnet_ipv6": f"fd00:{name[1]}::/64"} for name in ("w1", "w2")}
+    [found] = _findings.findings(facts(hosts=hosts, wanted={"fixed_settings": {"flannel_etcd_prefix": "/net"}}))
+    forget, delete, _site = (shlex.split(one) for one in found.command.split(" && "))
+    assert forget == ["ssh", "root@w2", "sudo", "rm", "/run/flannel/subnet.env"]
+    assert shlex.split(delete[2])[-2:] == ["del", "/net/subnets/10.244.1.0-24&fd00:2::-64"]

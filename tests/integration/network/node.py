@@ -1,0 +1,30 @@
+"""Runs in the namespaces of a node, and answers calls of the collection's functions: one JSON line each."""
+
+from __future__ import annotations
+
+import json
+import sys
+from pathlib import Path
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _pod_network
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _flanneld, _host_ports, _model, _pods, _rules
+
+SANDBOXES = Path("/run/sandboxes.json")
+"""In place of a container runtime. The scenario troubles asks a real one."""
+
+FUNCTIONS = {
+    **{name: getattr(_flanneld, name) for name in ("losses", "repairs", "prepare_start", "repair")},
+    "outdated_pods": lambda _pid: "".join(reason for reason, _pod in _flanneld.outdated_pods()),
+    "observe": lambda _pid: _pod_network.observe(None, deleted=False, probe=True),
+    "proxy_rules": lambda _pid: _rules.of_proxy(["mode: iptables"]),
+}
+
+if __name__ == "__main__":
+    _model.CNI_FILE, _host_ports.PLUGINS = "/run/flannel.conflist", sys.argv[1]
+    _flanneld.SETTLE_SECONDS, _flanneld.START_SECONDS, _rules.RESYNC_SECONDS = 0.0, 0.0, 0.0
+    _flanneld.PLUGIN_SECONDS = 0.0
+    _pods.sandboxes = lambda: json.loads(SANDBOXES.read_text(encoding="utf-8"))
+    for line in sys.stdin:
+        name, pid = json.loads(line)
+        sys.stdout.write(json.dumps(FUNCTIONS[name](pid)) + "\n")
+        sys.stdout.flush()
