@@ -29,6 +29,13 @@ options:
       - Store the configuration even if running pods lose their network.
     type: bool
     default: false
+  new_nodes:
+    description:
+      - IPv4 addresses of nodes that have no subnet yet. With dual stack, the module reserves their subnets for 24 hours, and flanneld takes them over.
+      - flanneld itself only makes sure that no other node has the same pair of subnets. So nodes that start together could share one of the two.
+    type: list
+    elements: str
+    default: []
   prefix:
     description:
       - Prefix of flannel's keys. The configuration is stored in the key C(config) below it.
@@ -46,6 +53,12 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+plan:
+  description: The nodes for which subnets are reserved, a sentence each.
+  returned: always
+  type: list
+  elements: str
+  sample: [Reserve subnets for 192.0.2.21.]
 key:
   description: Key in etcd that holds the configuration.
   returned: always
@@ -53,19 +66,27 @@ key:
   sample: /coreos.com/network/config
 """
 
+import json
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model as _network_model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _store
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,
     "config": {"type": "dict", "required": True},
     "force": {"type": "bool", "default": False},
+    "new_nodes": {"type": "list", "elements": "str", "default": []},
     "prefix": {"type": "str", "default": "/coreos.com/network"},
 }
+
+LEASE_SECONDS = 24 * 3600
+LEASES_AT_ONCE = 100
+"""etcd takes 128 operations in one transaction."""
 
 
 class FlannelNetwork:
@@ -76,6 +97,8 @@ class FlannelNetwork:
         self.key = params["prefix"].rstrip("/") + "/config"
         self.wanted: dict[str, Any] = params["config"]
         self.stored: Optional[dict[str, Any]] = None
+        self._prefix: str = params["prefix"]
+        self.unleased: list[str] = sorted(params["new_nodes"]) if self.wanted.get("EnableIPv6") else []
         if check_mode and not self._client.reachable():
             # There is no cluster yet, so the configuration will be new.
             return
@@ -83,6 +106,35 @@ class FlannelNetwork:
         self.stored = _flannel.parse(value, ignore_damaged=params["force"])
         if self.stored is not None and not params["force"]:
             _flannel.refuse(_flannel.unsafe_changes(self.wanted, self.stored), self.key)
+        if self.unleased:
+            self.unleased = self._without_lease(self._etcd().read(self._leases, is_prefix=True))
+
+    @property
+    def _leases(self) -> str:
+        return _network_model.key_of_subnets(self._prefix, [])
+
+    def _etcd(self) -> _store.Etcd:
+        own = self._client.connection
+        return _store.Etcd(own.endpoints, ca=own.ca, certificate=own.certificate, key=own.key, timeout=_client.COMMAND_SECONDS)
+
+    def _without_lease(self, leases: _store.Keys) -> list[str]:
+        leased = {str(_network_model.parse_object(value).get("PublicIP")) for value in leases.values.values()}
+        return [address for address in self.unleased if address not in leased]
+
+    def _reserve(self) -> None:
+        """Other nodes ignore a lease without a backend. If something else creates a lease meanwhile, the next round chooses again."""
+        etcd = self._etcd()
+        while waiting := self._without_lease(leases := etcd.read(self._leases, is_prefix=True))[:LEASES_AT_ONCE]:
+            taken = {subnet for key in leases.values for subnet in _network_model.subnets_of_key(key)}
+            chosen = dict(zip(waiting, _flannel.free_subnets(self.wanted, taken)))
+            if len(chosen) < len(waiting):
+                raise _flannel.FlannelError(
+                    f"The pod network has no free subnet for {waiting[len(chosen)]}. That of a removed node is free after 24 hours."
+                )
+            new = {
+                _network_model.key_of_subnets(self._prefix, pair): json.dumps({"PublicIP": one}).encode() for one, pair in chosen.items()
+            }
+            etcd.create(new, prefix=self._leases, since=leases.revision, seconds=LEASE_SECONDS)
 
     @property
     def differs(self) -> bool:
@@ -94,6 +146,8 @@ class FlannelNetwork:
     def apply(self) -> None:
         if self.differs:
             self._client.retry(["put", self.key, _flannel.printed(self.wanted)], timeout=_client.COMMAND_SECONDS)
+        if self.unleased:
+            self._reserve()
 
 
 def main() -> None:
@@ -104,7 +158,8 @@ def main() -> None:
         network = FlannelNetwork(module.params, check_mode=module.check_mode)
         if not module.check_mode:
             network.apply()
-    module.exit_json(changed=network.differs, key=network.key, diff=network.diff())
+    plan = [f"Reserve subnets for {address}." for address in network.unleased]
+    module.exit_json(changed=network.differs or bool(plan), plan=plan, key=network.key, diff=network.diff())
 
 
 if __name__ == "__main__":

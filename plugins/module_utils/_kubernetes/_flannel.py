@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import ipaddress
 import json
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings
@@ -191,6 +191,20 @@ def _bounds(values: Mapping[str, Any]) -> tuple[int, int]:
     # By default flannel does not use the first subnet.
     lowest, highest = int(pods.network_address) + size, int(pods.broadcast_address) + 1 - size
     return int(address(values.get("SubnetMin")) or lowest), int(address(values.get("SubnetMax")) or highest)
+
+
+def free_subnets(values: Mapping[str, Any], taken: Collection[str]) -> Iterator[tuple[str, str]]:
+    """Pairs of an IPv4 and an IPv6 subnet that flannel would accept for a node of a dual-stack cluster, without those that are taken."""
+    lowest, highest = _bounds(values)
+    length = _length(values) or 32
+    ipv4 = (ipaddress.IPv4Network((start, length)) for start in range(lowest, highest + 1, 1 << 32 - length))
+    pods = ipaddress.IPv6Network(values["IPv6Network"])
+    length_ipv6 = values.get("IPv6SubnetLen") or max(64, pods.prefixlen + 2)
+    size = 1 << 128 - length_ipv6
+    first = int(ipaddress.IPv6Address(values.get("IPv6SubnetMin") or pods.network_address + size))
+    last = int(ipaddress.IPv6Address(values.get("IPv6SubnetMax") or pods.broadcast_address))
+    ipv6 = (ipaddress.IPv6Network((start, length_ipv6)) for start in range(first, last + 1, size))
+    return zip((str(one) for one in ipv4 if str(one) not in taken), (str(one) for one in ipv6 if str(one) not in taken))
 
 
 def default_length(pods: ipaddress.IPv4Network) -> int:

@@ -15,3 +15,4 @@
     endpoints: "{{ cluster_topology.etcd_urls.values() | list }}"
     prefix: "{{ flannel_etcd_prefix }}"
     config: "{{ flannel_configuration }}"
+    new_nodes: "{{ __flannel_new_addresses if cluster_topology.network.pods[1:] else [] }}"

@@ -12,6 +12,12 @@ __flannel_etcd_users: "{{ {'root': ['root'], 'kube-apiserver': ['root']} | combi
 __flannel_node_users: "{{ dict(__flannel_node_names | map('regex_replace', '^', 'flannel-') | product([['flannel']])) }}"
 __flannel_node_names: "{{ cluster_topology.nodes | map('extract', cluster_topology.hosts, 'name') }}"
 
+# A node that has a subnet asks for it again if its lease has expired.
+__flannel_new_addresses: >-
+  {{ lookup('quorate.kubernetes.plan', 'changes.change_nodes') | map('extract', hostvars)
+  | rejectattr('ansible_facts.host_observation.pod_network') | map(attribute='inventory_hostname')
+  | map('extract', cluster_topology.hosts, 'address') | list }}
+
 __flannel_cni_config:
   name: cbr0
   # The newest version that all plugins of the list support, in all of their releases.
@@ -55,7 +61,13 @@ __flannel_store_files:
     - path: /etc/kubernetes/flanneld/net-conf.json
       content: "{{ flannel_configuration | to_nice_json }}"
       mode: "0600"
-  etcd: []
+  etcd: "{{ [__flannel_stored_copy] if flannel_configuration.Backend | length > 1 or 'EnableNFTables' in flannel_configuration else [] }}"
+
+# flanneld reads the configuration from etcd only at its start, so a changed copy restarts it. Without options, nothing in it could change.
+__flannel_stored_copy:
+  path: /etc/kubernetes/flanneld/copy-of-etcd.json
+  content: "{{ flannel_configuration | to_nice_json }}"
+  mode: "0600"
 
 __flannel_store_watch:
   kubernetes:
