@@ -21,6 +21,9 @@ FAMILIES = {4: "ip", 6: "ip6"}
 RESYNC_SECONDS = 6.0
 """flanneld restores its rules of iptables every 5 s. It never restores those of nftables."""
 
+FIRST_SYNC_SECONDS = 30.0
+"""How long a kube-proxy that has just started may take for its rules."""
+
 PROXY_JUMPS = (
     ("nat", "PREROUTING", "KUBE-SERVICES"),
     ("nat", "OUTPUT", "KUBE-SERVICES"),
@@ -62,15 +65,16 @@ def of_proxy(settings: Sequence[str]) -> list[str]:
             elif found.get("mode") == "iptables" and any(lacks_jump(version, *jump) for jump in PROXY_JUMPS):
                 yield f"the rules of kube-proxy are missing in {IPTABLES[version]}"
 
-    if not any(look()) or _is_starting(found.get("healthzBindAddress", "").rpartition(":")[2]):
+    if not any(look()):
         return []
-    return _lasting(look, seconds=1)
+    has_started = _has_started(found.get("healthzBindAddress", "").rpartition(":")[2], versions)
+    return _lasting(look, seconds=1 if has_started else FIRST_SYNC_SECONDS)
 
 
-def _is_starting(port: str) -> bool:
-    """kube-proxy is healthy before it has written its rules for the first time. If that takes too long, it is no longer healthy."""
+def _has_started(port: str, versions: Sequence[int]) -> bool:
+    """kube-proxy is healthy before it has written any rule. Its answer has a status for each version of IP whose rules it has written."""
     answer = _http.http_request(f"http://127.0.0.1:{port or 10256}/livez", timeout=2)
-    return answer.status == 200 and '"0001-01-01' in answer.body
+    return answer.status != 200 or all(f'"IPv{version}"' in answer.body for version in versions)
 
 
 def _lasting(look: Callable[[], Iterable[str]], *, seconds: float) -> list[str]:
@@ -89,7 +93,10 @@ def lacks_jump(version: int, table: str, chain: str, target: str) -> bool:
     rules = listed(version, table, chain)
     if rules is None:
         return False
-    return not re.search(rf"(?m) -j {target}$", rules) or listed(version, table, target, "1") == ""
+    if not re.search(rf"(?m) -j {target}$", rules):
+        return True
+    # The whole chain is read only if it seems to have no first rule.
+    return listed(version, table, target, "1") == "" and listed(version, table, target) == f"-N {target}"
 
 
 def listed(version: int, table: str, *chain: str) -> str | None:
