@@ -24,9 +24,9 @@ from tests.cluster.inventory import link_inventory
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.playbook import Run, assert_ok, assert_unchanged, environment, kill_process_tree, playbook_command
 from tests.cluster.power import PowerSupply
-from tests.cluster.ssh import free_port, is_listening
 from tests.cluster.wait import wait_until
 from tests.runner import prepare_job
+from tests.s3_server import s3_server
 
 MASTERS = ["m1", "m2", "m3"]
 SECRETS = "/api/v1/namespaces/default/secrets"
@@ -210,24 +210,8 @@ def test_sftp_server_gets_keys_and_snapshot(anna, hosts, addresses):
 @pytest.fixture(scope="module")
 def bucket(tmp_path_factory):
     """The variables for a bucket of a real S3 server."""
-    program = Path(shutil.which("minio") or paths.cache().lab / "minio/bin/minio")
-    if not program.exists():
-        assert shutil.which("micromamba"), "This test needs minio, or micromamba to install it."
-        subprocess.run(
-            ["micromamba", "create", "--yes", f"--prefix={program.parents[1]}", "--channel=conda-forge", "minio-server"], check=True
-        )
-    tmp_path = tmp_path_factory.mktemp("bucket")
-    port, keys = free_port(), {"MINIO_ROOT_USER": "team", "MINIO_ROOT_PASSWORD": "key-of-the-bucket"}
-    (tmp_path / "s3/backups").mkdir(parents=True)
-    command = [program, "server", "--quiet", f"--address=127.0.0.1:{port}", tmp_path / "s3"]
-    with subprocess.Popen(command, env={**os.environ, **keys, "MINIO_BROWSER": "off", "MINIO_UPDATE": "off"}) as server:
-        try:
-            wait_until("the S3 server", lambda: is_listening(port), within=60)
-            access = dict(zip(("access_key_id", "secret_access_key"), keys.values(), strict=True))
-            settings = {"type": "s3", "provider": "Minio", "endpoint": f"http://127.0.0.1:{port}", **access}
-            yield {"cluster_remote": "backups/lab", "cluster_remote_settings": settings, "pki_archive_passphrase": "passphrase of the team"}
-        finally:
-            server.kill()
+    with s3_server(tmp_path_factory.mktemp("bucket")) as settings:
+        yield {"cluster_remote": "backups/lab", "cluster_remote_settings": settings, "pki_archive_passphrase": "passphrase of the team"}
 
 
 def test_jobs_in_empty_folders_plan_and_apply(anna, bucket, hosts, tmp_path):

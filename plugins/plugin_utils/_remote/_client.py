@@ -9,33 +9,30 @@ import contextlib
 import dataclasses
 import os
 import re
-import subprocess
 import tempfile
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import scalar
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, one_line
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _options, _rclone
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._rclone import RemoteError, Unavailable
+
+__all__ = ["Remote", "RemoteError", "Unavailable"]
 
 LIMITS = ("--contimeout=10s", "--timeout=60s", "--retries=2", "--low-level-retries=2")
 """By default rclone tries a remote that is down for many minutes."""
 
-SECRET = re.compile("key|pass|secret|token|credentials|url")
-UMASK = 0o007
-"""A team may share a mounted folder through its group."""
-
 NO_FOLDER = 3
 PART = ".part"
 
-
-class RemoteError(Exception):
-    """The remote cannot be used. The message says why."""
-
-
-class Unavailable(RemoteError):
-    """The remote is down, or not mounted."""
+HINTS = {
+    "didn't find section": "A name before a colon is a remote of your rclone.conf. Otherwise write BUCKET/FOLDER, and set cluster_remote_settings",
+    "knownhosts: key": "Compare the host keys with known_hosts_file. Older versions of rclone need all types there, as ssh-keyscan prints them",
+    "AccessDenied": "The key has to list, read, write and delete there. For the credentials of the machine or its environment, set env_auth",
+}
+"""What to do, by a part of the error."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -49,6 +46,15 @@ class Remote:
 
     path: str
     settings: Mapping[str, Any] = dataclasses.field(default_factory=dict, repr=False)
+
+    def review(self) -> tuple[list[Problem], list[str]]:
+        """Mistakes in the path and the settings, and warnings. The remote is not contacted."""
+        if found := list(_options.path_problems(self.path, self._texts)):
+            return found, []
+        _rclone.check_version()
+        backends, given = _rclone.backends() if self.settings else [], [name for name, value in os.environ.items() if value]
+        found = list(_options.problems(self._texts, path=self.path, backends=backends, environment=given))
+        return found, [] if found else list(_options.warnings(self._texts, backends=backends, environment=given))
 
     def names(self) -> list[str]:
         """The paths of all files, sorted."""
@@ -95,20 +101,14 @@ class Remote:
     def _at(self, name: str) -> str:
         return os.path.join(f"quorate:{self.path}" if self.settings else self.path, name)
 
+    @property
+    def _texts(self) -> dict[str, str]:
+        return _options.as_text(self.settings)
+
     def _run(self, verb: str, *words: str) -> bytes:
-        # In the environment, because every user of the machine can read arguments.
-        settings = {f"RCLONE_CONFIG_QUORATE_{name.upper().replace('-', '_')}": scalar(value) for name, value in self.settings.items()}
-        environment = {**os.environ, **settings}
-        # With this variable, rclone 1.60 of Debian 12 fails for every bucket.
-        if (bundle := environment.pop("AWS_CA_BUNDLE", "")) and self.settings.get("type", "s3") == "s3":
-            environment.setdefault("RCLONE_CA_CERT", bundle)
-        command = ["rclone", verb, "--quiet", "--ask-password=false", *LIMITS, *words]
-        try:
-            done = subprocess.run(command, env=environment, stdin=subprocess.DEVNULL, capture_output=True, check=False, umask=UMASK)
-        except FileNotFoundError:
-            raise Unavailable(
-                "cluster_remote needs the program rclone on the control node. Install it, as with 'apt install rclone'."
-            ) from None
+        done = _rclone.run(
+            [verb, "--quiet", "--ask-password=false", *LIMITS, *words], variables=_rclone.environment(self.path, self._texts)
+        )
         if done.returncode == NO_FOLDER and verb == "lsf":
             raise Unavailable(f"The bucket or folder {self.path} does not exist. Create or mount it, or correct cluster_remote.")
         if done.returncode:
@@ -116,8 +116,10 @@ class Remote:
         return done.stdout
 
     def _cause(self, errors: str) -> str:
-        for name, value in self.settings.items():
-            if SECRET.search(name) and scalar(value):
-                errors = errors.replace(scalar(value), "(secret)")
         # The last entry of its log, which may have several lines.
-        return one_line(re.split(r"(?m)^\d{4}/\d\d/\d\d [\d:]{8} ", errors)[-1]).rstrip(".")
+        cause = re.split(r"(?m)^\d{4}/\d\d/\d\d [\d:]{8} ", errors)[-1]
+        hints = [hint for part, hint in HINTS.items() if part in cause]
+        for name, value in self._texts.items():
+            if _options.SECRET.search(name) and value:
+                cause = cause.replace(value, "(secret)")
+        return ". ".join([one_line(cause).rstrip("."), *hints])

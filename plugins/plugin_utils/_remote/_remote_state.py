@@ -20,6 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 
 SNAPSHOTS = "snapshots/"
 GOES_ON = "{error} The run goes on with the CAs and records in {folder}."
+UNUSED = "cluster_remote_settings has no effect without cluster_remote, so no keys and no backups are sent. Set it, such as to BUCKET/production."
 
 
 def snapshots(names: list[str]) -> list[str]:
@@ -46,7 +47,9 @@ def fetch(read: _reader.Read, *, folder: str) -> tuple[Remote, list[str], list[P
     masters = sorted(inventory.groups.get("masters", ()))
     store = _authority_check.store_of(read.settings, folder=folder) if path and masters and not read.problems else None
     if store is None:
-        return {}, [], []
+        # A run may turn the remote off on purpose.
+        is_forgotten = not read.problems and not any("cluster_remote" in given for given in read.settings.given.values())
+        return {}, [UNUSED] if is_forgotten and not path and inventory.setting("cluster_remote_settings") else [], []
     passphrase = inventory.of(masters[0], "pki_archive_passphrase", inventory.of(masters[0], "pki_passphrase", ""))
     remote = _client.Remote(path, inventory.setting("cluster_remote_settings"))
     # A master that leaves still shows whose remote this is. What the run sends names only those that stay.
@@ -69,6 +72,9 @@ def fetch(read: _reader.Read, *, folder: str) -> tuple[Remote, list[str], list[P
         if not passphrase:
             raise _client.RemoteError(_state.NO_PASSPHRASE)
         try:
+            problems, of_settings = remote.review()
+            if problems:
+                return {}, [], problems
             names, warnings = state.fetch()
         except _client.Unavailable as error:
             # A cluster has to be repaired also while its remote is down. Its hosts show whether the CAs are outdated.
@@ -78,4 +84,4 @@ def fetch(read: _reader.Read, *, folder: str) -> tuple[Remote, list[str], list[P
     except (_archive.ArchiveError, _client.RemoteError, _local.LocalError, OSError) as error:
         remedy = "Correct this and run again, or leave the remote out of one run with -e cluster_remote="
         return {}, [], [Problem(place="cluster_remote", what=str(error).rstrip("."), remedy=remedy)]
-    return {**found, "snapshot": max(snapshots(names), default=""), "has_newer_keys": state.is_older()}, warnings, []
+    return {**found, "snapshot": max(snapshots(names), default=""), "has_newer_keys": state.is_older()}, [*of_settings, *warnings], []

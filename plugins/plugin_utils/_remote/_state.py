@@ -118,7 +118,6 @@ class State:
             name, files = f"{FOLDER}/{number:06}-{time_stamp()}-{secrets.token_hex(2)}.vault", self._files()
             seal = Seal(name, history.returns + self.is_older(), tuple(sorted(history.seen)))
             about = {OWNER: json.dumps(self.owner).encode(), SEAL: json.dumps(dataclasses.asdict(seal)).encode()}
-            # The passphrase is not stripped, because earlier versions have to read the same remote.
             self.remote.write(name, _vault.encrypted(_archive.packed({**files, **about}, below=""), self.passphrase))
             self._save_base(name=name, digests=_state_plan.digests(files), owner=self.owner, returns=seal.returns)
             return name
@@ -151,7 +150,7 @@ class State:
         if owner and not self.take_over and (may_take_keys or owner != self._base().get("owner")):
             self._check_owner(owner)
         is_older, warnings = self._update_keys(names, history, may_take_keys=may_take_keys)
-        records = {record: theirs[record].decode("utf-8", "replace") for record in _revision.SUBJECTS if record in theirs}
+        records = {record: _local.text(theirs[record]) for record in _revision.SUBJECTS if record in theirs}
         warnings += _records.update(str(self.folder), records, source=self.remote.path).warnings
         is_settled = history.current.name == _newest(names)
         if not is_settled:

@@ -1,0 +1,231 @@
+"""What the collection assumes of rclone, with the rclone on PATH and servers on loopback."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shutil
+import subprocess
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _options, _rclone, _remote_state
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import Remote, RemoteError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _reader, _value_checks
+from tests.cluster.ssh import free_port, is_listening
+from tests.cluster.wait import wait_until
+from tests.s3_server import s3_server
+
+PASSWORD = "correct-horse-battery-staple"  # it could be Base64, as an obscured one is
+S3 = {"type": "s3", "provider": "Other", "endpoint": "http://127.0.0.1:1", "access_key_id": "a", "secret_access_key": PASSWORD}
+SFTP = {"type": "sftp", "host": "127.0.0.1", "known_hosts_file": "none"}
+
+
+@pytest.fixture(autouse=True)
+def config(tmp_path, monkeypatch):
+    """The rclone.conf of a user who has no other settings and no credentials."""
+    for name in [name for name in os.environ if name.startswith(("RCLONE_", "AWS_", "XDG_", "SSH_"))]:
+        monkeypatch.delenv(name)
+    monkeypatch.setenv("RCLONE_CONFIG", str(tmp_path / "rclone.conf"))
+    monkeypatch.setenv("AWS_EC2_METADATA_DISABLED", "true")
+    return tmp_path / "rclone.conf"
+
+
+def without(settings, *names):
+    return {name: value for name, value in settings.items() if name not in names}
+
+
+def rclone(*words):
+    return subprocess.run(["rclone", *words], capture_output=True, text=True, check=True).stdout.removesuffix("\n")
+
+
+def assert_works(remote):
+    assert remote.review() == ([], [])
+    remote.write("state/one", b"content")
+    assert (remote.names(), remote.read("state/one")) == (["state/one"], b"content")
+    remote.delete("state/one")
+
+
+@pytest.mark.parametrize(
+    ("path", "settings", "message"),
+    [
+        ("b/p", without(S3, "type"), "type is missing"),
+        ("b/p", {**S3, "type": None}, "type is missing"),
+        ("b/p", {**S3, "type": "S3"}, "Write s3"),
+        ("b/p", {**S3, "type": "minio"}, "Write s3"),
+        ("b/p", {**without(S3, "access_key_id"), "access_key": "a"}, "access_key is no option.*Rename it to access_key_id"),
+        ("b/p", {**without(S3, "secret_access_key"), "secretKey": PASSWORD}, "Rename it to secret_access_key"),
+        ("b/p", {**without(S3, "secret_access_key"), "AWS_SECRET_ACCESS_KEY": PASSWORD}, "Rename it to secret_access_key"),
+        ("b/p", {**without(S3, "endpoint"), "endpoint_url": S3["endpoint"]}, "Rename it to endpoint"),
+        ("b/p", {**S3, "regoin": "a"}, "Rename it to region"),
+        ("production", {**S3, "bucket": "backups"}, "Make it part of cluster_remote"),
+        ("b/p", without(S3, "endpoint"), "to Amazon"),
+        ("b/p", {**without(S3, "provider"), "endpoint": None}, "to Amazon"),
+        ("b/p", {**S3, "region": "a\0"}, "null character"),
+        ("s3://b/p", S3, "without s3://"),
+        ("https://127.0.0.1/b/p", S3, "without https://"),
+        ("b/p\n", S3, "line break"),
+        (f"sftp://anna:{PASSWORD}@127.0.0.1/p", {}, "has a key or a password"),
+        (f":sftp,host=127.0.0.1,pass={PASSWORD}:/p", {}, "has a key or a password"),
+        ("/p", {**SFTP, "password": PASSWORD}, "Rename it to pass"),
+        ("/p", {**SFTP, "host": ""}, "host is missing"),
+        ("/p", {**SFTP, "known_hosts_file": None}, "would accept any server"),
+        ("/p", {**without(SFTP, "known_hosts_file"), "known_hosts": "file"}, "Rename it to known_hosts_file"),
+    ],
+)
+def test_mistake_is_named_before_any_request(path, settings, message):
+    (problem,), _warnings = Remote(path, settings).review()
+    assert re.search(message, f"{problem.what}. {problem.remedy}")
+    assert PASSWORD not in repr(problem)
+
+
+@pytest.mark.parametrize(
+    ("path", "settings", "warning"),
+    [
+        ("b/p", {**S3, "region": None, "force_path_style": "", "Storage-Class": "STANDARD"}, None),
+        ("b/p", {"type": "s3", "env_auth": True}, None),
+        ("b/p", {"type": "google cloud storage"}, None),
+        (":sftp,host=127.0.0.1,key_file=/key:/p", {}, None),
+        ("b/p", {**S3, "option_of_a_later_version": 1}, "ignores option_of_a_later_version"),
+        ("b/p", {**S3, "bucket": "b"}, "ignores bucket"),
+        ("/p", without(SFTP, "known_hosts_file"), "accepts any host key"),
+    ],
+)
+def test_settings_that_work_are_not_refused(path, settings, warning):
+    problems, warnings = Remote(path, settings).review()
+    assert (problems, [warning in one for one in warnings]) == ([], [True] if warning else [])
+
+
+def fetch(folder, **variables):
+    values = {"m1": {"pki_archive_passphrase": PASSWORD, **variables}}
+    defaults = {name: _expressions.known().default(name) for name in _expressions.known().specs}
+    settings = _value_checks.Settings(values, values, _expressions.known())
+    return _remote_state.fetch(
+        _reader.Read(Inventory({"masters": ["m1"]}, values, {}, defaults), settings, {}, {}, [], []), folder=str(folder)
+    )
+
+
+def test_settings_need_a_remote_unless_it_is_turned_off(tmp_path):
+    assert fetch(tmp_path, cluster_remote_settings=S3) == ({}, [_remote_state.UNUSED], [])
+    assert fetch(tmp_path, cluster_remote_settings=S3, cluster_remote="") == ({}, [], [])
+
+
+def test_url_without_settings_is_taken_for_a_named_remote(tmp_path):
+    _remote, _warnings, (problem,) = fetch(tmp_path, cluster_remote="s3://bucket/production")
+    assert "set cluster_remote_settings" in problem.what
+
+
+def test_old_rclone_is_refused_although_it_can_read(tmp_path, monkeypatch):
+    (program := tmp_path / "rclone").write_text(
+        f'#!/bin/sh\n[ "$1" != version ] && exec {shutil.which("rclone")} "$@"\necho rclone v1.53.3-DEV\n'
+    )
+    program.chmod(0o700)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    _remote, _warnings, (problem,) = fetch(tmp_path, cluster_remote=str(tmp_path))
+    assert "needs rclone 1.57 or later, but the control node has 1.53" in problem.what
+
+
+def test_flags_of_the_user_change_nothing(tmp_path, monkeypatch):
+    (store := tmp_path / "store").mkdir()
+    flags = {"PROGRESS": "true", "VERBOSE": "2", "DRY_RUN": "true", "INTERACTIVE": "true", "EXCLUDE": "*", "MIN_AGE": "1d", "HEAD": "1"}
+    for name, value in {**flags, "FORMAT": "sp", "LOG_FILE": str(store / "log"), "BASE64": "true", "LOG_LEVEL": "nonsense"}.items():
+        monkeypatch.setenv(f"RCLONE_{name}", value)
+    _rclone.backends.cache_clear()
+    assert_works(Remote(str(store)))
+
+
+def test_remotes_of_the_user_are_found(tmp_path, config, monkeypatch):
+    (store := tmp_path / "store").mkdir()
+    config.write_text(f"[file]\ntype = alias\nremote = {store}\n")
+    monkeypatch.setenv("RCLONE_CONFIG_VARIABLE_TYPE", "alias")
+    monkeypatch.setenv("RCLONE_ALIAS_REMOTE", str(store))
+    (store / "one").touch()
+    assert Remote("variable:").names() == ["one"]
+    monkeypatch.delenv("RCLONE_ALIAS_REMOTE")
+    assert Remote("file:").names() == Remote("", {"type": "alias", "remote": "file:"}).names() == ["one"]
+
+
+@pytest.mark.parametrize("password", ["a", "pass wörd", PASSWORD, "0123456789abcdef0123456789abcdef", "x" * 22])
+def test_password_is_obscured_once(password):
+    assert rclone("reveal", "--", _options.obscured(password)) == password
+    assert _options.obscured(obscured := rclone("obscure", password)) == obscured
+
+
+@pytest.fixture(scope="module")
+def sftp(tmp_path_factory):
+    """The settings for a server with two host keys. The known hosts have only that which ssh would have chosen."""
+    folder, port = tmp_path_factory.mktemp("sftp"), free_port()
+    (folder / "store").mkdir()
+    for kind in ("ecdsa", "ed25519"):
+        subprocess.run(["ssh-keygen", "-q", "-N", "", "-t", kind, "-f", folder / kind], check=True)
+    lines = [f"[127.0.0.1]:{port} {(folder / f'{kind}.pub').read_text()}" for kind in ("ed25519", "ecdsa")]
+    (folder / "one").write_text(lines[0])
+    (folder / "all").write_text("".join(lines))
+    options = [f"--addr=127.0.0.1:{port}", f"--key={folder}/ecdsa", f"--key={folder}/ed25519", f"--authorized-keys={folder}/ed25519.pub"]
+    variables = {"RCLONE_CONFIG": os.devnull, "RCLONE_USER": "anna", "RCLONE_PASS": PASSWORD, "HOME": str(folder)}
+    with subprocess.Popen([shutil.which("rclone"), "serve", "sftp", "--quiet", *options, folder / "store"], env=variables) as server:
+        try:
+            wait_until("the SFTP server", lambda: is_listening(port), within=60)
+            yield folder, {**SFTP, "port": port, "user": "anna", "pass": f"{PASSWORD}\n", "known_hosts_file": str(folder / "all")}
+        finally:
+            server.kill()
+
+
+def test_sftp_takes_a_plain_password_and_writes_no_configuration(sftp, config):
+    folder, settings = sftp
+    assert_works(Remote("/", settings))
+    assert Remote("/", {**without(settings, "pass"), "key_pem": (folder / "ed25519").read_text()}).names() == []
+    assert not config.exists()
+    options = {**settings, "pass": rclone("obscure", PASSWORD)}
+    config.write_text(text := "[backups]\n" + "".join(f"{name} = {value}\n" for name, value in options.items()))
+    assert_works(Remote("backups:/"))
+    assert config.read_text() == text
+
+
+def test_sftp_with_one_known_host_key(sftp, tmp_path):
+    folder, settings = sftp
+    remote = Remote("/", {**settings, "known_hosts_file": str(folder / "one")})
+    if "host_key_algorithms" in _options.backend_of(settings, _rclone.backends()).options:
+        assert remote.names() == []
+    else:
+        with pytest.raises(RemoteError, match="need all types there"):
+            remote.names()
+    subprocess.run(["ssh-keygen", "-q", "-N", "", "-t", "ed25519", "-f", tmp_path / "former"], check=True)
+    (tmp_path / "outdated").write_text(f"[127.0.0.1]:{settings['port']} {(tmp_path / 'former.pub').read_text()}")
+    with pytest.raises(RemoteError, match="key mismatch"):
+        Remote("/", {**settings, "known_hosts_file": str(tmp_path / "outdated")}).names()
+
+
+def key_for_one_folder(settings):
+    """A temporary key with the rights that the documentation lists."""
+    statements = [
+        {"Effect": "Allow", "Action": ["s3:ListBucket"], "Resource": ["arn:aws:s3:::backups"]},
+        {
+            "Effect": "Allow",
+            "Action": ["s3:GetObject", "s3:PutObject", "s3:DeleteObject"],
+            "Resource": ["arn:aws:s3:::backups/production/*"],
+        },
+    ]
+    fields = {"Action": "AssumeRole", "Version": "2011-06-15", "Policy": json.dumps({"Version": "2012-10-17", "Statement": statements})}
+    command = ["curl", "--silent", "--fail", "--retry", "5", "--noproxy", "*", "--aws-sigv4", "aws:amz:us-east-1:sts"]
+    command += ["--user", f"{settings['access_key_id']}:{settings['secret_access_key']}", f"{settings['endpoint']}/"]
+    command += [word for name, value in fields.items() for word in ("--data-urlencode", f"{name}={value}")]
+    answer = subprocess.run(command, capture_output=True, text=True, check=True).stdout
+    tags = {"access_key_id": "AccessKeyId", "secret_access_key": "SecretAccessKey", "session_token": "SessionToken"}
+    return {name: re.search(f"<{tag}>([^<]+)", answer)[1] for name, tag in tags.items()}
+
+
+@pytest.mark.long
+def test_key_that_may_only_use_its_folder(tmp_path, monkeypatch):
+    with s3_server(tmp_path) as server:
+        key = key_for_one_folder(server)
+        with pytest.raises(RemoteError, match="AccessDenied"):
+            Remote("backups/production", {**server, **key, "no_check_bucket": False}).write("state/one", b"")
+        from_vault = {name: f"{value}\n" for name, value in key.items()}
+        assert_works(Remote("backups/production", {**server, **from_vault, "region": None, "force_path_style": None}))
+        # The environment gives what the inventory leaves open, and nothing else.
+        for name, value in {**key, "endpoint": "http://127.0.0.1:1", "version_at": "2020-01-01"}.items():
+            monkeypatch.setenv(f"RCLONE_S3_{name.upper()}", value)
+        assert_works(Remote("backups/production", without(server, *key)))
