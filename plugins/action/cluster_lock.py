@@ -19,7 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host imp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base, _host_action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _folder, _holder, _keeper, _run_lock
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _folder, _holder, _keeper, _run_lock, _ssh_key
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document, _files, _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 
@@ -82,7 +82,7 @@ class ActionModule(_host_action.HostAction):
         document = _document.verified(answer.records, secrets=_memory.read().secrets)
         records = answer.records if document or not answer.records else None
         _keeper.Keeper(claim, host=host, folder=folder, ask=self._ask, join=_memory.joined, records=records).start(
-            process=_run_lock.this_run()
+            process=_run_lock.this_run(), alone=lambda: _ssh_key.own_key(self._connection)
         )
         # An empty host has no records, so a run on workers goes on to the next one.
         return {"enough": bool(claim.workers and document), **self._follow(answer, arguments, task_vars)}

@@ -26,6 +26,8 @@ PROCESS_POLL_SECONDS = 0.5
 
 Ask = Callable[[bytes], _claim.Answer]
 """Has the host run a script."""
+Alone = Callable[[], contextlib.AbstractContextManager[None]]
+"""A block in which the host can be asked, although Ansible has ended."""
 Join = Callable[[str, str], str]
 """Makes one document of that which the run offers, and that which the host has."""
 
@@ -39,7 +41,7 @@ class Keeper:
         self._records, self._offer_time = records, 0
         self._terminated, self._history = False, _history.Run()
 
-    def start(self, *, process: int) -> None:
+    def start(self, *, process: int, alone: Alone = contextlib.nullcontext) -> None:
         """Start the keeper for the run with this process ID."""
         started = _run_lock.started(process)
         # These files stay open, because their folders are deleted before the last record is sent.
@@ -54,6 +56,8 @@ class Keeper:
             try:
                 self._detach()
                 self._keep(course, journal, runs=lambda: _run_lock.still_runs(process, since=started))
+                with alone():
+                    self._ask(_claim.script(self._claim, "release", record=self._record(course, journal, over=True)))
             finally:
                 # Never return into the task.
                 os._exit(0)
@@ -84,7 +88,6 @@ class Keeper:
             with contextlib.suppress(OSError):  # the run may have ended meanwhile
                 self._folder.answered(self._host, answer, asked=asked)
                 self._folder.saw_offer(self._host, self._offer_time)
-        self._ask(_claim.script(self._claim, "release", record=self._record(course, journal, over=True)))
 
     def _new_document(self) -> str:
         """What the run offers, unless the host has it already."""
