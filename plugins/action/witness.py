@@ -12,7 +12,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _awx, _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record, _tokens
@@ -69,7 +69,9 @@ class ActionModule(_host_action.HostAction):
             return {**result, "enough": False}
         verdict = hearing.verdict(arguments["purpose"], older_keys=arguments["older_keys"])
         if verdict.refusals:
-            return {**result, "failed": True, "msg": _hearing.report(verdict.refusals)}
+            report, topology = _hearing.report(verdict.refusals), hearing.topology
+            advised = _awx.with_advice(report, task_vars, folder=topology["inventory_directory"])
+            return {**result, "failed": True, "msg": report if topology["remote"] else advised}
         with _memory.changing() as memory:
             memory.heard_for, memory.masters = claim.run if claim else "", list(verdict.masters)
             memory.checked, memory.is_new = verdict.is_current, verdict.is_new
@@ -77,7 +79,8 @@ class ActionModule(_host_action.HostAction):
         return {**result, **_warnings(verdict, purpose=arguments["purpose"])}
 
     def _ask(self, topology: Topology, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> _testimony.Testimony:
-        host, question = arguments["host"], _testimony.question(topology, all_nodes=arguments["all_nodes"])
+        all_nodes = arguments["all_nodes"] or (_awx.is_job(task_vars) and arguments["purpose"] not in ("report", "use"))
+        host, question = arguments["host"], _testimony.question(topology, all_nodes=all_nodes)
         try:
             with _host_action.at_most(ANSWER_SECONDS):
                 answer = self._execute_module(module_args={"question": question}, task_vars=task_vars)
@@ -88,11 +91,10 @@ class ActionModule(_host_action.HostAction):
         if answer.get("failed"):
             return _testimony.Testimony(host, silence=one_line(str(answer.get("msg") or "")) or "it is unreachable")
         said = _testimony.parse(host, plain(answer.get("testimony")))
-        return said if arguments["all_nodes"] else dataclasses.replace(said, nodes=())
+        return said if all_nodes else dataclasses.replace(said, nodes=())
 
 
 def _so_far(memory: _memory.Memory, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, begins: bool) -> _hearing.Hearing:
-    workflow = task_vars.get("awx_workflow_job_name")
     return _hearing.Hearing(
         topology=_cluster_topology.copy_of(task_vars),
         keys=_checkout.Keys(**memory.keys),
@@ -104,12 +106,15 @@ def _so_far(memory: _memory.Memory, arguments: Mapping[str, Any], task_vars: Map
         silent=list(memory.silent),
         leaving=arguments["leaving"],
         lost=arguments["lost"],
-        # AWX sets no variable for slices. It runs them as a workflow that it names after the job template.
-        is_slice=bool(workflow) and workflow == task_vars.get("awx_job_template_name"),
+        needs_nodes=arguments["all_nodes"],
+        is_slice=_awx.is_slice(task_vars),
     )
 
 
 def _warnings(verdict: _hearing.Verdict, *, purpose: str) -> dict[str, list[str]]:
     kinds, outcome = OUTCOMES.get(purpose, ((), ""))
     found = [f"{one.what}. {outcome}" for one in verdict.accepted if one.kind in kinds]
+    found += [
+        f"{one.what}, so the run leaves them as they are. {one.remedy}." for one in verdict.accepted if one.kind == Kind.ABSENT_WORKER
+    ]
     return {"warnings": found} if found else {}

@@ -28,7 +28,7 @@ def of_this_run(variables: Mapping[str, Any]) -> dict[str, str]:
         "since": _run_lock.now(),
         "playbook": " ".join(os.path.basename(str(path)).removeprefix("quorate.kubernetes.") for path in options.get("args") or ()),
         "limit": str(options.get("subset") or ""),
-        "commit": commit(_cluster_topology.of(variables)["inventory_directory"]),
+        "commit": commit(_cluster_topology.of(variables)["inventory_directory"]) or str(variables.get("awx_project_revision") or "")[:12],
     }
 
 

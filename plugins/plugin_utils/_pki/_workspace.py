@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _awx, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
 
@@ -19,7 +19,7 @@ def refuse(directory: str, variables: Mapping[str, Any], *, allowed: bool) -> No
     if allowed or variables.get("ansible_check_mode") or (topology and topology.get("remote")):
         return
     workspaces = {
-        "AWX": "awx_job_id" in variables and "/runner",
+        "AWX": _awx.is_job(variables) and "/runner",
         "GitHub Actions": os.environ.get("GITHUB_WORKSPACE"),
         "GitLab CI": os.environ.get("CI_PROJECT_DIR"),
         "Jenkins": os.environ.get("JENKINS_URL") and os.environ.get("WORKSPACE"),

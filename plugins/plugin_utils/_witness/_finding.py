@@ -21,6 +21,7 @@ class Kind(enum.Enum):
     RUNNING_HOST = enum.auto()  # that the inventory lacks, or has at another address
     DEAD_HOST = enum.auto()
     OTHER_KIND = enum.auto()  # the inventory has the host, but not as a master or member
+    ABSENT_WORKER = enum.auto()  # that the inventory of an AWX job lacks
     NO_WITNESS = enum.auto()
     SLICE = enum.auto()
 

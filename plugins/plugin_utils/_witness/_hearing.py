@@ -20,10 +20,10 @@ KEY_KINDS = frozenset({Kind.OTHER_AUTHORITIES, Kind.MISSING_KEYS, Kind.OLDER_KEY
 GOING_BACK = frozenset({Kind.OLDER_KEYS, Kind.OTHER_POOL_KEYS})
 
 ACCEPTED: Mapping[str, frozenset[Kind]] = {
-    "change": frozenset(),
-    "use": frozenset({Kind.NO_WITNESS, Kind.SLICE}),
+    "change": frozenset({Kind.ABSENT_WORKER}),
+    "use": frozenset({Kind.ABSENT_WORKER, Kind.NO_WITNESS, Kind.SLICE}),
     "report": frozenset(Kind),
-    "restore": frozenset({Kind.DEAD_HOST, Kind.OTHER_KIND, Kind.NEWER_KEYS, Kind.NO_WITNESS}),
+    "restore": frozenset({Kind.ABSENT_WORKER, Kind.DEAD_HOST, Kind.OTHER_KIND, Kind.NEWER_KEYS, Kind.NO_WITNESS}),
     "reset": frozenset(Kind) - {Kind.RUNNING_HOST, Kind.SLICE},
 }
 """What does not stop a run, by its purpose. restore stops etcd on all hosts of the inventory, and reset has its own guards for them."""
@@ -64,6 +64,7 @@ class Hearing:
         silent: the hosts that have not answered the lock.
         leaving: the hosts that the run removes.
         lost: the hosts that the user has confirmed to be lost.
+        needs_nodes: whether each node that a witness names has to be in the inventory. An AWX job asks for them also if not.
         is_slice: whether the run looks like a slice of an AWX job.
     """
 
@@ -76,6 +77,7 @@ class Hearing:
     silent: Collection[str] = ()
     leaving: Collection[str] = ()
     lost: Collection[str] = ()
+    needs_nodes: bool = True
     is_slice: bool = False
 
     def needs(self, host: str) -> bool:
@@ -155,7 +157,10 @@ class Hearing:
     def _of_hosts(self) -> Iterator[Finding]:
         trusted, silent = self._trusted(), {*self.silent, *(one.host for one in self.heard if one.silence)}
         peers = list(_host_findings.of_peers(self.topology, trusted, leaving=self.leaving, lost=self.lost))
-        yield from peers or _host_findings.of_nodes(self.topology, trusted, lost=self.lost)
+        if peers or self.needs_nodes:
+            yield from peers or _host_findings.of_nodes(self.topology, trusted, lost=self.lost)
+        else:
+            yield from _host_findings.of_job(self.topology, trusted, gone=[*self.lost, *self.leaving], is_slice=self.is_slice)
         yield from _host_findings.of_addresses(self.topology, trusted, silent=sorted(silent))
 
     def _of_absence(self) -> Iterator[Finding]:

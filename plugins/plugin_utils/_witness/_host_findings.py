@@ -17,7 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Finding, Kind
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._testimony import Peer, Peers, Testimony
 
-UPDATE = "Update the inventory. To work on some hosts only, use --limit: a slice of an AWX job is a smaller inventory"
+UPDATE = "Update the inventory. To work on some hosts only, use --limit: in AWX, slices and disabled hosts make a smaller inventory"
 
 
 def of_peers(topology: Topology, witnesses: Sequence[Testimony], *, leaving: Collection[str], lost: Collection[str]) -> Iterator[Finding]:
@@ -71,10 +71,26 @@ def of_addresses(topology: Topology, witnesses: Sequence[Testimony], *, silent: 
             yield Finding(Kind.RUNNING_HOST, what, "Update the inventory")
 
 
+def _lacking_nodes(topology: Topology, witnesses: Sequence[Testimony], *, gone: Collection[str]) -> set[str]:
+    known = {node_name(name) for name in (*topology["nodes"], *gone)}
+    return {name for one in witnesses if one.host in topology["masters"] for name in one.nodes} - known
+
+
+def of_job(topology: Topology, witnesses: Sequence[Testimony], *, gone: Collection[str], is_slice: bool) -> Iterator[Finding]:
+    """Nodes that AWX has left out of the inventory. Nobody sees that in the project."""
+    if nodes := _lacking_nodes(topology, witnesses, gone=[*gone, *topology["leaving"]]):
+        what = f"The inventory of this AWX job lacks the nodes {show_hosts(nodes)}"
+        if is_slice:
+            yield Finding(
+                Kind.SLICE, f"{what}, and the job looks like a slice", "Set Job Slicing to 1. To work on some hosts only, use a limit"
+            )
+        else:
+            yield Finding(Kind.ABSENT_WORKER, what, "Enable them in AWX and use a limit, or take them out with the playbook remove")
+
+
 def of_nodes(topology: Topology, witnesses: Sequence[Testimony], *, lost: Collection[str]) -> Iterator[Finding]:
     """Nodes that the inventory lacks, if the witnesses were asked for them."""
-    known = {node_name(name) for name in (*topology["nodes"], *lost)}
-    if nodes := {name for one in witnesses if one.host in topology["masters"] for name in one.nodes} - known:
+    if nodes := _lacking_nodes(topology, witnesses, gone=lost):
         yield Finding(
             Kind.RUNNING_HOST,
             f"The inventory lacks the nodes {show_hosts(nodes)}. They would get no new certificates, and would be cut off",

@@ -23,7 +23,7 @@ from tests.bench.played.host import Host
 from tests.bench.played.machine import CHECK, KEY
 from tests.bench.played.server import serve
 from tests.cluster.playbook import kill_process_tree
-from tests.runner import prepare_job
+from tests.runner import prepare_job, sync_inventory
 
 ROOT = Path(__file__).resolve().parents[3]
 MINORS = ("1.36", "1.37")
@@ -140,10 +140,10 @@ class Cluster:
     def ping(self) -> Run:
         return self._run("adhoc", "all", "--module-name=ping")
 
-    def job(self, folder: Path, playbook: str, *, options: str = "", **variables) -> Run:
-        """Run the text of a playbook with ansible-runner, in a new folder that has only the inventory and pki, and no ansible.cfg."""
-        shutil.copytree(self.inventory / "pki", folder / "inventory/pki")
-        inventory = self._write_inventory(folder / "inventory")
+    def job(self, folder: Path, playbook: str, *, options: str = "", disabled=(), **variables) -> Run:
+        """Run the text of a playbook as a job of AWX, in a new folder. Its project has the folder of the inventory, and no ansible.cfg."""
+        source = self._write_inventory(shutil.copytree(self.inventory, folder / "project/inventory"))
+        inventory, variables = sync_inventory(source, folder, disabled=disabled), {"awx_job_id": 7, **variables}
         command, settings = prepare_job(folder, playbook, inventory=inventory, options=options, variables=variables)
         settings |= {
             "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"),

@@ -7,13 +7,15 @@ import re
 import shutil
 
 import pytest
+import yaml
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _vault
 from tests import claims
 from tests.bench.played.cluster import ROOT, Cluster
 
 pytestmark = pytest.mark.long
 
-PLAN, APPLY = re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / "docs/howto/pipelines.md").read_text().partition("### AWX")[2])
+VARIABLES, PLAN, APPLY = re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / "docs/howto/pipelines.md").read_text().partition("### AWX")[2])
 SITE = "- import_playbook: quorate.kubernetes.site"
 SECRET = "weak-password"
 UNPREVIEWED = """
@@ -36,6 +38,11 @@ def cluster(tmp_path_factory):
     return found
 
 
+def job(cluster, folder, playbook, **variables):
+    """With the extra variables of the documentation."""
+    return cluster.job(folder, playbook, **yaml.safe_load(VARIABLES.replace("/runner", str(folder))), **variables)
+
+
 def changing(run):
     """The modules that ran outside of check mode, except the one that observes."""
     return {module for _host, module, arguments in run.calls if not arguments.get("_ansible_check_mode")} - {"host_facts", "witness"}
@@ -48,7 +55,9 @@ def artifacts(folder):
 
 def test_only_the_approved_plan_is_applied(cluster, tmp_path):
     def apply(name):
-        return cluster.job(tmp_path / name, APPLY, cluster_plan_approved=str(tmp_path / name / "plan.json"), **artifacts(tmp_path / "plan"))
+        return job(
+            cluster, tmp_path / name, APPLY, cluster_plan_approved=str(tmp_path / name / "plan.json"), **artifacts(tmp_path / "plan")
+        )
 
     host, version = cluster.host("m1"), cluster.variables["cluster_version"]
     del host.state["certificates"][FLANNEL]
@@ -58,7 +67,7 @@ def test_only_the_approved_plan_is_applied(cluster, tmp_path):
     cluster.variables.update(masters_scheduler_flags={"v": 3}, node_labels={"rack": "a"}, addons_objects=[secret])
 
     files = {"cluster_plan_json": str(tmp_path / "plan/plan.json"), "cluster_plan_markdown": "plan.md"}
-    assert changing(cluster.job(tmp_path / "plan", PLAN, options="--check", **files).ok()) == set()
+    assert changing(job(cluster, tmp_path / "plan", PLAN, options="--check", **files).ok()) == set()
     text, markdown = (tmp_path / "plan/plan.json").read_text(), (tmp_path / "plan/project/plan.md").read_text()
     assert [(one["kind"], one["name"], one["action"], one["hosts"]) for one in json.loads(text)["changes"]] == [
         ("certificate", FLANNEL, "make", ["m1"]),
@@ -78,8 +87,37 @@ def test_only_the_approved_plan_is_applied(cluster, tmp_path):
     cluster.variables["masters_scheduler_flags"] = {"v": 3}
     assert {"artifacts", "certificates", "components", "manifests", "node"} <= changing(apply("applied").ok())
 
-    cluster.job(tmp_path / "after", SITE, options="--check", cluster_plan_json="plan.json", cluster_plan_fail_on_drift=True).ok()
+    job(cluster, tmp_path / "after", SITE, options="--check", cluster_plan_json="plan.json", cluster_plan_fail_on_drift=True).ok()
     assert json.loads((tmp_path / "after/project/plan.json").read_text())["result"] == "no_drift"
+
+
+def test_files_of_the_project_and_encrypted_values_reach_a_job(cluster, tmp_path):
+    own = cluster.copy(tmp_path / "cluster")
+    refused = own.job(tmp_path / "without pki", SITE)
+    assert (refused.code, changing(refused), "the extra variable inventory_dir" in refused.output) == (2, set(), True), refused.output[
+        -4000:
+    ]
+
+    (own.inventory / "rack.txt").write_text("b")
+    (own.inventory / "group_vars").mkdir()
+    (own.inventory / "group_vars/masters.yml").write_text(f"room: !vault {json.dumps(_vault.encrypted(b'cellar', SECRET).decode())}")
+    (password := tmp_path / "password").write_text(SECRET)
+    own.variables["node_labels"] = {"rack": "{{ lookup('file', inventory_dir ~ '/rack.txt') }}", "room": "{{ room }}"}
+    refused = own.job(tmp_path / "without files", SITE, options=f"--vault-password-file={password}")
+    assert "the extra variable inventory_dir" in refused.output, refused.output[-4000:]
+    job(own, tmp_path / "job", SITE, options=f"--vault-password-file={password}").ok()
+    assert {"rack": "b", "room": "cellar"}.items() <= own.host("m1").state["node"]["metadata"]["labels"].items()
+
+
+def test_job_that_lacks_a_worker(cluster, tmp_path):
+    own = cluster.copy(tmp_path / "cluster")
+    own.add_workers(1)
+    own.playbook("site").ok()
+    names = {"awx_job_template_name": "Site", "awx_workflow_job_name": "Site"}
+    refused = job(own, tmp_path / "slice", SITE, disabled=["w0002"], **names)
+    assert (refused.code, changing(refused), "looks like a slice" in refused.output) == (2, set(), True), refused.output[-4000:]
+    run = job(own, tmp_path / "disabled", SITE, options="--check", disabled=["w0002"]).ok()
+    assert "lacks the nodes w0002" in " ".join(run.output.split())
 
 
 def with_unpreviewed_task(folder):

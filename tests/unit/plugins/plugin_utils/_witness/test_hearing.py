@@ -217,6 +217,21 @@ def test_new_cluster_needs_no_witness(world, has_keys):
     assert refused(dataclasses.replace(hearing, is_slice=True)) == [Kind.SLICE]
 
 
+@pytest.mark.parametrize(
+    ("options", "stops", "accepted"),
+    [
+        pytest.param({}, [], [Kind.ABSENT_WORKER], id="disabled"),
+        pytest.param({"is_slice": True}, ["change", "reset", "restore"], [], id="slice"),
+        pytest.param({"is_slice": True, "workers": ("w1", "w2")}, [], [], id="workflow with the name of its template"),
+        pytest.param({"leaving": ["w2"]}, [], [], id="being removed"),
+        pytest.param({"lost": ["w2"]}, [], [], id="lost"),
+    ],
+)
+def test_awx_job_that_lacks_a_worker(world, options, stops, accepted):
+    hearing = hear({"m1": {**world["master"], "nodes": [*MASTERS, "w1", "w2"]}}, world["keys"], needs_nodes=False, **options)
+    assert (stopped(hearing), [one.kind for one in hearing.verdict("change").accepted]) == (stops, accepted)
+
+
 def test_run_without_keys_meets_a_cluster(world):
     assert refused(hear({"m3": world["master"]}, _checkout.Keys())) == [Kind.OTHER_AUTHORITIES, Kind.MISSING_KEYS]
 
