@@ -16,10 +16,11 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import NOT_CONTACTED, SHOWN_PROBLEMS, Problem, merge, render
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _awx
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _variables as _deprecated_variables
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _cloud_names,
     _dns_port,
     _flag_checks,
     _group_checks,
@@ -147,6 +148,7 @@ class ActionModule(_base.LocalAction):
             *_authority_check.problems(settings, folder=folder),
             *problems(inventory),
             *_flag_checks.problems(inventory),
+            *_cloud_names.problems(inventory),
             *_other_tools.problems(inventory, found=read.of_other_tools, given=settings.given),
         ]
         check = functools.partial(
@@ -161,9 +163,11 @@ class ActionModule(_base.LocalAction):
             found += _pool_settings.problems(inventory, templar=self._templar, task_vars=task_vars, folder=beside, check=check)
         _deprecated_variables.warn(settings.given.values())
         warnings = [*remote_warnings, *read.warnings, *_flag_checks.warnings(inventory), *_network_checks.warnings(inventory)]
+        warnings += _cloud_names.warnings(inventory)
         result = {"warnings": warnings[:SHOWN_PROBLEMS]} if warnings else {}
         if found:
-            return {**result, **refusal(found)}
+            refused = refusal(found)
+            return {**result, **refused, "msg": _awx.with_advice(refused["msg"], task_vars, folder=beside)}
         if arguments["lock"] and folder and not self._task.check_mode:
             lock_problem = _run_lock.acquire(Path(folder), process=_run_lock.this_run())
             if lock_problem:
