@@ -53,6 +53,7 @@ breaking_changes:
   - >-
     all playbooks - an empty value turns no guard off. A run refuses it for ``cluster_plan_approved``, ``artifacts_lock_file``, passphrases, ``--limit``, flags
     of the collection and others. Write ``none`` or ``null`` as the error says, or leave the variable out.
+  - remote - it needs rclone 1.57. A misspelt option in ``cluster_remote_settings``, or a password in ``cluster_remote``, is refused.
   - roles - only ``cluster`` runs alone. The others fail and name the playbook to run.
   - all playbooks - a file or directory that is renamed as a backup is called ``PATH.backup-TIME`` instead of ``PATH.aside-TIME``.
 deprecated_features:

@@ -20,7 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 
 SNAPSHOTS = "snapshots/"
 GOES_ON = "{error} The run goes on with the CAs and records in {folder}."
-UNUSED = "cluster_remote_settings has no effect without cluster_remote, so no keys and no backups are sent. Set it, such as to BUCKET/production."
+UNUSED = "cluster_remote_settings has no effect without cluster_remote, such as BUCKET/production. This run sends no keys and no backups."
 
 
 def snapshots(names: list[str]) -> list[str]:
@@ -47,9 +47,7 @@ def fetch(read: _reader.Read, *, folder: str) -> tuple[Remote, list[str], list[P
     masters = sorted(inventory.groups.get("masters", ()))
     store = _authority_check.store_of(read.settings, folder=folder) if path and masters and not read.problems else None
     if store is None:
-        # A run may turn the remote off on purpose.
-        is_forgotten = not read.problems and not any("cluster_remote" in given for given in read.settings.given.values())
-        return {}, [UNUSED] if is_forgotten and not path and inventory.setting("cluster_remote_settings") else [], []
+        return {}, [UNUSED] if not path and not read.problems and inventory.setting("cluster_remote_settings") else [], []
     passphrase = inventory.of(masters[0], "pki_archive_passphrase", inventory.of(masters[0], "pki_passphrase", ""))
     remote = _client.Remote(path, inventory.setting("cluster_remote_settings"))
     # A master that leaves still shows whose remote this is. What the run sends names only those that stay.

@@ -107,9 +107,9 @@ def fetch(folder, **variables):
     )
 
 
-def test_settings_need_a_remote_unless_it_is_turned_off(tmp_path):
+def test_settings_without_a_remote_are_named(tmp_path):
     assert fetch(tmp_path, cluster_remote_settings=S3) == ({}, [_remote_state.UNUSED], [])
-    assert fetch(tmp_path, cluster_remote_settings=S3, cluster_remote="") == ({}, [], [])
+    assert fetch(tmp_path, cluster_remote="") == ({}, [], [])
 
 
 def test_url_without_settings_is_taken_for_a_named_remote(tmp_path):
