@@ -200,7 +200,7 @@ def test_timer_makes_backups_and_every_control_node_learns_of_them(anna, invento
 
 def test_sftp_server_gets_keys_and_snapshot(anna, hosts, addresses):
     run_command(hosts["m3"], "mkdir /srv/backups")
-    settings = {"type": "sftp", "host": addresses["m3"], "user": "root", "key_file": str(paths.cache().key)}
+    settings = {"type": "sftp", "host": addresses["m3"], "user": "root", "key_file": str(paths.cache().key), "known_hosts_file": "none"}
     anna.use({"cluster_remote": "/srv/backups", "cluster_remote_settings": settings, "pki_archive_passphrase": "passphrase of the team"})
     assert_ok(anna.run("backup"))
     assert re.fullmatch(r"snapshots/\w+\.db\s+state/000001-\S+\.vault\s*", run_command(hosts["m3"], "cd /srv/backups && ls */*"))
