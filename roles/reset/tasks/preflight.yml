@@ -26,7 +26,7 @@
   ansible.builtin.assert:
     that: not reset_delete_pki | bool or cluster_topology.remote | default({}) | length == 0
     fail_msg: >-
-      Nothing was changed. After reset_delete_pki the next run would fetch the same CAs from the remote. Add -e cluster_remote= to this run,
+      Nothing was changed. After reset_delete_pki the next run would fetch the same CAs from the remote. Add -e cluster_remote=none to this run,
       and give the new cluster another folder on the remote.
     quiet: true
   # One answer for all hosts.
