@@ -11,7 +11,9 @@ from typing import Any, ClassVar
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _override_plan, _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Overrides
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import printable
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _groups, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
@@ -25,6 +27,12 @@ def _note(notes: _journal.Notes, plans: Mapping[_model.Component, list[_plan.Com
             content = [dataclasses.asdict(component), [[step.verb, step.target] for step in steps]]
             details = [str(step) for step in steps if step.verb != "inputs"]
             notes.add(kind="component", name=component.name, action=actions[component.name], content=content, details=details)
+
+
+def _refuse_overrides(plans: Mapping[_model.Component, list[_plan.ComponentStep]], overrides: Mapping[str, Overrides]) -> None:
+    changed = [one for one, steps in plans.items() if one.name in overrides and _override_plan.writes(steps)]
+    if refusals := [printable(line) for one in changed for line in _override_plan.refusals(one, overrides[one.name])]:
+        raise _base.Refused("\n".join(["No component of this host was changed.", *refusals]))
 
 
 class ActionModule(_base.LocalAction):
@@ -50,6 +58,7 @@ class ActionModule(_base.LocalAction):
             raise _base.Refused(str(error)) from error
         observation = _preview.predicted(self.notes.task, observation)
         plans = _plan.plans(components, observation)
+        _refuse_overrides(dict(zip(components, plans)), observation.get("overrides", {}))
         actions = _plan.actions(components, plans)
         action = str(arguments["action"] or _plan.host_action(actions))
         group = f"{arguments['group']}_{action}" if arguments["group"] and action != _plan.UNCHANGED else ""

@@ -50,6 +50,7 @@ class ActionModule(_base.LocalAction):
                 {name: one for name, one in observed.items() if one},
                 flannel_network=arguments["flannel_network"],
                 restores=arguments["restores"],
+                applies_inventory=bool(_run_plan.data()["cluster"]["playbook"]["name"]),
                 version_change=version_change(topology, hostvars, minor=arguments["minor"]) if other_version else None,
             )
         )

@@ -101,9 +101,27 @@ class _Component(TypedDict):
 
 class Component(_Component, total=False):
     named_keys: list[str]  # keys and CA bundles that its files name
+    deviations: list[str]  # how its process differs from its files
+    program_digest: str  # of the program that it runs; empty if the collection has not installed that
     altered: list[str]  # files that somebody has changed or deleted
     drift: list[str]  # effects of its start that something has undone
     repairs: list[str]  # differences that are repaired without a start
+
+
+class OverriddenSetting(TypedDict):
+    """The values are short digests."""
+
+    path: str  # of the file that decides it
+    name: str  # empty unless the collection has written this setting
+    value: str
+    written: str  # what the collection has written; empty if nothing
+
+
+class Overrides(TypedDict):
+    """What others have put over the definition of a component."""
+
+    blocking: list[str]  # a sentence each, with the remedy
+    settings: dict[str, OverriddenSetting]  # by the digest of the name
 
 
 class Certificate(TypedDict):
@@ -231,7 +249,7 @@ class Restart(TypedDict):
 
 
 class Sections(TypedDict, total=False):
-    """The module host_facts returns all but the last four. A module that changes a host returns what it has changed, and its action merges that in."""
+    """The module host_facts returns all but the last five. A module that changes a host returns what it has changed, and its action merges that in."""
 
     platform: Platform
     compressions: list[str]  # how data for the host may be compressed
@@ -257,6 +275,7 @@ class Sections(TypedDict, total=False):
     outdated_pods: dict[
         str, list[str]
     ]  # only on nodes: what pods "still" do that only new pods end, each with the pods whose names are known
+    overrides: dict[str, Overrides]  # by component; only if there are any
     restarts: dict[str, Restart]  # what this run has restarted
 
 

@@ -272,6 +272,11 @@ ansible_facts:
           returned: on nodes
           type: dict
           sample: {use runc 1.5.1 instead of 1.5.2: [shop/web-0]}
+        overrides:
+          description:
+            - For each component, the files and processes of others that override its unit or single settings. It has no values, only digests.
+          returned: if there are any
+          type: dict
         system:
           description:
             - What the preflight needs to know about the operating system and other software.
@@ -335,7 +340,7 @@ from typing import TYPE_CHECKING, Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _installed, _outdated_pods, _reboot_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _installed, _outdated_pods, _overrides, _reboot_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe as _components_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _observe as _etcd_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _platform, _system
@@ -413,6 +418,8 @@ def observe(params: dict[str, Any]) -> Report:
     }
     if params["etcd_events_directory"]:
         observation["etcd_events"] = _etcd_observe.observe_events(params["etcd_events_directory"])
+    if overrides := _overrides.observe(params["services"], records):
+        observation["overrides"] = overrides
     if "kubelet" in records:
         observation["outdated_pods"] = _outdated_pods.observe(params["runtime_versions"])
     if params["network"]:

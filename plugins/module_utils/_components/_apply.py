@@ -10,7 +10,14 @@ import time
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _drift, _model, _observe, _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import (
+    _drift,
+    _model,
+    _observe,
+    _override_plan,
+    _overrides,
+    _plan,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units, _users
 
 READINESS_POLL_SECONDS = 0.25
@@ -51,6 +58,17 @@ class ComponentOnHost:
         self.restarted: dict[str, float] = {}
         self.facts = _observe.facts_of(component, digests)
         self.steps = _plan.plan(component, self.facts)
+        self._refuse_overrides()
+
+    def _refuse_overrides(self) -> None:
+        """The control node checks the same before the first restart, but does not know which files a new definition includes."""
+        component = self._component
+        if component.unit and _override_plan.writes(self.steps):
+            found = _overrides.of(
+                component.name, _overrides.own_texts(component.name, self.facts.recorded), _override_plan.texts(component)
+            )
+            if refusals := _override_plan.refusals(component, found):
+                raise _host.HostError(" ".join([f"{component.name} was not changed.", *refusals]))
 
     @property
     def service(self) -> str:

@@ -196,6 +196,7 @@ class Facts:
         reloaded: digest of the reloadable files that the process has read last.
         drift: effects of its start that something else has undone, a sentence each.
         repairs: differences that are repaired without a start, a sentence each.
+        deviations: how its process differs from what a start would give it, a sentence each.
         unit_text: content of its unit file. It is known only on the host, because a flag may be a secret.
     """
 
@@ -208,6 +209,7 @@ class Facts:
     reloaded: str = ""
     drift: tuple[str, ...] = ()
     repairs: tuple[str, ...] = ()
+    deviations: tuple[str, ...] = ()
     unit_text: str = ""
 
 
@@ -302,6 +304,15 @@ def inputs_file(component: Component, digest: str) -> File:
     return File(component.inputs_path, f"[Service]\nEnvironment={INPUTS_VARIABLE}={digest}\n", mode="0600")
 
 
+def deviations(found: _host_observation.Component, observation: _host_observation.Observation) -> tuple[str, ...]:
+    """The program is compared here, because a run may install it again after it has observed the process. A preview has it among the files."""
+    running, program = found.get("program_digest"), found.get("unit", {}).get("program", "")
+    file = (observation.get("files") or {}).get(program)
+    installed = (file["digest"] if file else (observation.get("artifacts") or {}).get(program, "")).partition(" ")[0]
+    replaced = [f"it runs another program than {program}"] if running and installed not in ("", running) else []
+    return (*replaced, *found.get("deviations", ()))
+
+
 def facts_from_observation(component: Component, observation: _host_observation.Observation) -> Facts:
     """Facts about a component from an observation. What is not in the observation counts as absent, so that no step is missed."""
     found, files = (observation.get("components") or {}).get(component.name), observation.get("files") or {}
@@ -317,4 +328,5 @@ def facts_from_observation(component: Component, observation: _host_observation.
         reloaded=found.get("reloaded", ""),
         drift=tuple(found.get("drift", ())),
         repairs=tuple(found.get("repairs", ())),
+        deviations=deviations(found, observation),
     )

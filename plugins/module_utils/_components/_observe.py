@@ -15,7 +15,8 @@ import ssl
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _drift, _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _drift, _model, _overrides
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _processes, _units, _users
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
 
@@ -93,7 +94,17 @@ def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]], dige
             "drift": _drift.of(name, record, pid=state.pid) if is_at_work else [],
             "repairs": _drift.repairs(name, pid=state.pid) if is_at_work else [],
         }
+        if record and unit["active"] == "active" and (pid := states[f"{name}.service"].pid):
+            components[name]["program_digest"] = _overrides.program_digest(pid)
+            components[name]["deviations"] = _deviations(name, pid, components[name])
     return {"files": files, "components": components}
+
+
+def _deviations(name: str, pid: int, found: Component) -> list[str]:
+    """A process cannot be held against files that somebody has altered."""
+    if any(path.startswith(_model.UNIT_DIRECTORY) for path in found["altered"]):
+        return []
+    return _overrides.deviations(name, pid, _overrides.own_texts(name, found["recorded"]))
 
 
 def _is_altered(found: Mapping[str, Any] | None, digest: str | None) -> bool:
@@ -113,7 +124,9 @@ def facts_of(component: _model.Component, digests: _files.Digests) -> _model.Fac
     together = {key: list(dict.fromkeys([*record.get(key, []), *wanted[key]])) for key in ("files", "watch", "directories", "users")}
     together["files"] += component.obsolete
     together.update({key: record.get(key, "") for key in ("replaced", "reloaded")}, settled=record.get("settled", []))
-    observation = observe([component.name], {component.name: together}, digests)
+    observation = observe([component.name], {component.name: {**together, "digests": record.get("digests", {})}}, digests)
+    if observation["components"][component.name].get("program_digest"):
+        observation["artifacts"] = _artifacts_observe.observe_artifacts()
     observation["components"][component.name]["recorded"] = record.get("files", [])
     unit_text = (_files.read_file(component.unit_path) or b"").decode("utf-8", "replace")
     return dataclasses.replace(_model.facts_from_observation(component, observation), unit_text=unit_text)

@@ -144,7 +144,7 @@ def _why_restart(component: Component, facts: Facts, digest: str) -> str:
         return f"it was started with an altered {', '.join(altered)}"
     if unit.invocation and unit.invocation == facts.replaced:
         return "an earlier run was interrupted before it restarted it"
-    return "; ".join(facts.drift)
+    return "; ".join([*facts.deviations, *facts.drift])
 
 
 def _changed_inputs(component: Component, facts: Facts) -> list[str]:

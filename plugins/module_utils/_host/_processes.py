@@ -22,6 +22,17 @@ def environment(pid: int) -> dict[str, str]:
     return dict(pairs)
 
 
+def arguments(pid: int) -> list[str]:
+    """Its command line, which may have secrets; empty if the process has ended."""
+    return (_files.read_file(f"/proc/{pid}/cmdline") or b"").decode("utf-8", "replace").split("\0")[:-1]
+
+
+def parent(pid: int) -> int:
+    """0 if the process has ended."""
+    content = _files.read_file(f"/proc/{pid}/stat")
+    return int(content.rsplit(b")", 1)[1].split()[1]) if content else 0
+
+
 def program(pid: int) -> str:
     """Path of the program that a process runs, even if that file was deleted; empty if the process has ended."""
     try:

@@ -59,6 +59,7 @@ class Facts:
         observations: those of the hosts of the play.
         flannel_network: the wanted configuration of flannel.
         restores: whether the run restores a snapshot.
+        applies_inventory: whether the playbook is site or upgrade, whose success says that the hosts run as the inventory has it.
         version_change: None if all hosts run the wanted versions.
     """
 
@@ -67,6 +68,7 @@ class Facts:
     flannel_network: Mapping[str, Any] = dataclasses.field(default_factory=dict)
     restores: bool = False
     version_change: VersionChange | None = None
+    applies_inventory: bool = False
 
 
 Check = Callable[[Facts], Iterable[Finding]]

@@ -11,6 +11,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Folder, Observation, System
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host
@@ -37,6 +38,7 @@ def check(facts: Facts, host: Host, observation: Observation) -> Iterator[Findin
     yield from _taken_ports(_ports.of_host(host, facts.topology["api"]), observation)
     yield from _firewall(host, observation)
     yield from _folders(host, observation)
+    yield from _overrides(host, observation, is_error=facts.applies_inventory)
     if "node" in host["kinds"]:
         yield from _node(host, observation, _network.PLUGINS[facts.topology["network"]["plugin"]])
     if "containerd" in host["kinds"] and "containerd" not in observation["components"]:
@@ -63,6 +65,14 @@ def _address(host: Host, observation: Observation) -> Iterator[Finding]:
             f"{_addresses.listed(_addresses.candidates(observation))}. Set node_address to one of these. A public address belongs into ansible_host.",
             WARNING if _identity.of(observation).address == host["address"] else ERROR,
         )
+
+
+def _overrides(host: Host, observation: Observation, *, is_error: bool) -> Iterator[Finding]:
+    """Other playbooks go on, because they may be urgent. They stop only where they would write a file of such a component."""
+    if overrides := observation.get("overrides"):
+        unwanted = {one.name for one in _component_table.components()}.difference(_component_table.on_host(host["kinds"]))
+        for name in sorted(overrides.keys() - unwanted):
+            yield from (Finding(one_line(text), ERROR if is_error else WARNING) for text in overrides[name]["blocking"])
 
 
 def _taken_ports(wanted: Sequence[_ports.Port], observation: Observation) -> Iterator[Finding]:

@@ -155,6 +155,13 @@ CHECKS = (
     Check("drill", "Has the last drill passed, and is it recent?", _upkeep.drill, "Run `drill`."),
     Check("versions", "Do the versions of the inventory run, within the version skew policy?", _upkeep.versions, "Run `upgrade`."),
     Check(
+        "overrides",
+        "Is each component free of drop-ins, included files and processes that override its definition?",
+        _processes.overrides,
+        "Move the setting into the inventory, and remove the file.",
+    ),
+    Check("processes", "Does each process have the program, flags and environment of its unit?", _processes.deviations, "Run `site`."),
+    Check(
         "outdated_pods",
         "Do all pods use the current container runtime and network settings?",
         _processes.outdated_pods,

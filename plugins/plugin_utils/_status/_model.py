@@ -18,6 +18,7 @@ from typing import Any, cast
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _host_observation, _problem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_FOLDER
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import deviations
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation, Unit
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools_model
@@ -103,6 +104,8 @@ class Host:
         etcd_damage: what shows that the data of its members is damaged, by their component.
         policies: the NetworkPolicies of the cluster, on masters.
         addresses: its IPv4 addresses.
+        overrides: what others have put over a component, a sentence each, with the component.
+        deviations: how a process differs from its definition, each with the component.
         outdated_pods: why running pods have to be replaced, each reason with its pods.
     """
 
@@ -132,6 +135,8 @@ class Host:
     etcd_damage: Mapping[str, str] = dataclasses.field(default_factory=dict)
     policies: tuple[str, ...] = ()
     addresses: tuple[str, ...] = ()
+    overrides: tuple[tuple[str, str], ...] = ()
+    deviations: tuple[tuple[str, str], ...] = ()
     outdated_pods: Mapping[str, list[str]] = dataclasses.field(default_factory=dict)
 
 
@@ -395,6 +400,10 @@ def host(result: Any, *, login: str, wanted: _cluster_topology.Host, plugin: str
         etcd_damage={name: text(one["damage"]) for name, one in (("etcd", etcd), ("etcd-events", events)) if one and one.get("damage")},
         policies=tuple(_network_findings.policies(observation)),
         addresses=tuple(observation["system"]["addresses"]),
+        overrides=tuple((name_of(name), text(what)) for name, what in _overrides(observation)),
+        deviations=tuple(
+            (name_of(name), text(what)) for name, one in observation["components"].items() for what in deviations(one, observation)
+        ),
         outdated_pods=_outdated_pods.of(observation),
     )
 
@@ -402,6 +411,12 @@ def host(result: Any, *, login: str, wanted: _cluster_topology.Host, plugin: str
 def _tunnel(found: _host_observation.Tunnel) -> Tunnel:
     sends_to = {text(subnet): (text(end["mac"]), text(end["host"])) for subnet, end in found["sends_to"].items()}
     return Tunnel(int(found["vni"]), int(found["port"]), text(found["mac"]), text(found["local"]), int(found["routes"]), sends_to)
+def _overrides(observation: Observation) -> Iterator[tuple[str, str]]:
+    for name, found in observation.get("overrides", {}).items():
+        yield from ((name, what) for what in found["blocking"])
+        differing = [one for one in found["settings"].values() if one["written"] not in ("", one["value"])]
+        for path in dict.fromkeys(one["path"] for one in differing):
+            yield name, f"{path} overrides {', '.join(one['name'] for one in differing if one['path'] == path)} of {name}"
 
 
 def _damage(observation: Observation, *, folders: Collection[str]) -> Iterator[str]:

@@ -7,9 +7,28 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import NODES, WARNING, Finding, playbook
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
+    HOSTS,
+    NODES,
+    WARNING,
+    Finding,
+    grouped,
+    playbook,
+    ssh,
+)
+
+
+def overrides(facts: Facts) -> Iterator[Finding]:
+    for (component, what), names in grouped((one, name) for name, host in facts.hosts.items() for one in host.overrides).items():
+        yield Finding(WARNING, HOSTS, f"{show_hosts(names)}: {what}", ssh(facts, names, f"systemctl status {component}"), names)
+
+
+def deviations(facts: Facts) -> Iterator[Finding]:
+    for (component, what), names in grouped((one, name) for name, host in facts.hosts.items() for one in host.deviations).items():
+        yield Finding(WARNING, HOSTS, f"{component} on {show_hosts(names)} needs a restart: {what}", playbook(facts, "site"), names)
 
 
 def outdated_pods(facts: Facts) -> Iterator[Finding]:
