@@ -20,6 +20,7 @@ release_summary: |
 
   The sections below matter only if a development version has built your cluster. ``docs/howto/development-versions.md`` has the steps in their order.
 breaking_changes:
+  - site and upgrade refuse a drop-in that sets ``ExecStart`` of a component. Set its flags in the inventory, and remove it.
   - >-
     masters - every namespace but ``kube-system`` enforces the Pod Security level ``baseline``, unless its labels say otherwise. Running pods stay, but
     may be refused when they are created again. Label the namespaces of node agents first, or set ``masters_pod_security_level=privileged``.

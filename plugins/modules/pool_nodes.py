@@ -139,7 +139,8 @@ class PoolNodes:
             time.sleep(POLL_SECONDS)
         lines = [f"node {name}: {why.rstrip('.')}" for name, why in {**pending, **problems}.items()]
         if not pending or not (last or len(problems) == len(pending)):
-            return {"nodes": [{"name": name} for name in nodes], "waiting": lines}
+            outdated = [] if pending or self._options["state"] == "absent" else _release_plan.outdated_pods(nodes)
+            return {"nodes": [{"name": name} for name in nodes], "waiting": lines, **({"outdated": outdated} if outdated else {})}
         for name in pending:
             self._patch(name, _release_plan.TAKE_BACK)
         late = "" if len(problems) == len(pending) else f" within {self._options['wait_timeout']} s"
@@ -172,6 +173,8 @@ def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
     with module.failing_on(_client.KubernetesError, _node_plan.NodeError):
         result = run(module.params, check_mode=module.check_mode)
+    for warning in result.pop("outdated", ()):
+        module.warn(warning)
     module.exit_json(**result)
 
 

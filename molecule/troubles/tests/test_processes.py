@@ -56,7 +56,8 @@ def test_overrides_are_refused_and_processes_get_their_definition_back(hosts, in
             refused = run_playbook("site", "-vvv", "--extra-vars", '{"workers_kubelet_flags": {"v": 1}}', inventory=inventory)
             assert (refused.code, sum(refused.changed.values())) == (2, 0), refused.last_lines
             for text in (found, refused.flat_output):
-                assert all(f"{path} replaces the command line of {unit}" in text for (_name, unit), (path, _flag) in DROP_INS.items())
+                for (_name, unit), (path, _flag) in DROP_INS.items():
+                    assert f"{path} replaces the command line of {unit}" in text, text[-3000:]
                 assert ("runs kube-proxy outside of its unit" in text, HARMLESS in text, secret in text) == (True, False, False)
         finally:
             for (name, _unit), (path, _flag) in DROP_INS.items():

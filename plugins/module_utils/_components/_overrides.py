@@ -35,8 +35,8 @@ AFTER = (
     "/run/systemd/system.attached",
     "/run/systemd/generator",
     "/usr/local/lib/systemd/system",
-    "/lib/systemd/system",
     "/usr/lib/systemd/system",
+    "/lib/systemd/system",
     "/run/systemd/generator.late",
 )
 CRIO_DROP_INS = "/etc/crio/crio.conf.d"
@@ -77,7 +77,8 @@ class Service:
         roots = (*BEFORE, _model.UNIT_DIRECTORY, *AFTER)
         found: dict[str, str] = {}
         for folder in [*(f"{root}/{name}.d" for root in roots for name in names), *(f"{root}/service.d" for root in roots)]:
-            for path in (*(one for one in self._own if os.path.dirname(one) == folder), *glob.glob(f"{glob.escape(folder)}/*.conf")):
+            listed = glob.glob(f"{glob.escape(folder)}/*.conf") if os.path.isdir(folder) else []
+            for path in (*(one for one in self._own if one.startswith(f"{folder}/")), *listed):
                 found.setdefault(os.path.basename(path), path)
         return [found[name] for name in sorted(found)]
 
@@ -245,28 +246,23 @@ def deviations(name: str, pid: int, own: Texts) -> list[str]:
 
 
 def _other_flags(written: Sequence[str], running: Sequence[str]) -> list[str]:
-    """Names of the arguments that differ."""
+    """Names of the arguments that differ. A script or a wrapper of the user shows another command line, and is not compared."""
     if not (written and running):
         return []
-    surplus = collections.Counter(running) - collections.Counter(written)
-    if os.path.basename(written[0]) == "haproxy" and running[0] == written[0]:
-        # It adds arguments with each reload.
-        surplus.clear()
-    elif os.path.basename(written[0]) != "haproxy" and not _is_installed_binary(written[0]):
+    is_haproxy = os.path.basename(written[0]) == "haproxy"
+    if list(written[:2]) == ["/usr/bin/env", running[0]]:
+        written = written[1:]
+    elif not (is_haproxy or written[0] in _artifacts_observe.record()) or _files.read_file(written[0], 4) != b"\x7fELF":
         return []
     lacking = collections.Counter(written) - collections.Counter(running)
-    names = {"program" if one == written[0] else _flag(one) for one in lacking} | {_flag(one) for one in surplus if one != running[0]}
-    return sorted(names)[:10]
+    # haproxy adds arguments with each reload.
+    surplus = () if is_haproxy else collections.Counter(running[1:]) - collections.Counter(written)
+    return sorted({"program" if one == written[0] else _flag(one) for one in (*lacking, *surplus)})[:10]
 
 
 def _flag(argument: str) -> str:
     found = re.match(r"--[a-z][a-z0-9.-]*(?==|$)", argument)
     return found[0] if found else "arguments"
-
-
-def _is_installed_binary(path: str) -> bool:
-    """A script or a wrapper of the user shows another command line."""
-    return path in _artifacts_observe.record() and _files.read_file(path, 4) == b"\x7fELF"
 
 
 def program_digest(pid: int) -> str:

@@ -44,7 +44,7 @@ class Agent:
     """The agent of this machine.
 
     Its state has C(name) and C(address), the C(uid) of its Node, the applied C(revision), C(released_at) of the last release that it
-    has followed, and the C(definition) without its components.
+    has followed, the C(versions) of the container runtime, and the C(definition) without its components.
     """
 
     def __init__(self) -> None:
@@ -92,6 +92,7 @@ class Agent:
         self._renew(client, self._state["definition"])
         # The problem of a revision that was taken back stays, because the machine may still have a part of it.
         report = {_model.REVISION: applied, **({} if applied == INCOMPLETE else {_model.PROBLEM: ""})}
+        report[_model.OUTDATED_PODS] = _machine.outdated_pods(self._state.get("versions", {}))
         if any(_model.annotation(node, key) != value for key, value in report.items()):
             self._report(client, report)
         self._wait(client, node)
@@ -212,7 +213,7 @@ class Agent:
             # Each attempt restarts components. Only a new machine, which has no pods, tries again by itself.
             self._remember(released_at=released_at)
             raise
-        self._remember(revision=definition["revision"], released_at=released_at)
+        self._remember(revision=definition["revision"], released_at=released_at, versions=_machine.versions(definition))
         _host.say(f"{self._state['name']} is a ready node of the pool {self._join['pool']}.")
         # Python would keep the memory that this has taken.
         restart()

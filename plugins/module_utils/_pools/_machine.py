@@ -19,7 +19,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _apply as _artifacts_apply
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _apply, _observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _apply, _observe, _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _network, _platform, _system, _units
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _credentials, _model, _request
@@ -96,6 +96,16 @@ def install_programs(definition: Definition) -> None:
         remedy = "See that the machine reaches this server"
         _artifacts_apply.ArtifactsOnHost(definition["programs"][architecture], digests, open_url=open_url, download_remedy=remedy).apply()
         digests.save()
+
+
+def versions(definition: Definition) -> dict[str, str]:
+    """The version of each package, which is the name of its folder."""
+    folders = [one["path"].split("/")[-3:-1] for one in definition["programs"][_platform.describe()["architecture"]]["files"]]
+    return {package: version for package, version in folders if package in _outdated_pods.PACKAGES}
+
+
+def outdated_pods(wanted: Mapping[str, str]) -> str:
+    return " and ".join(sorted({reason for reason, _pod in _outdated_pods.of_runtime(wanted)}))
 
 
 def components(definition: Definition, *, name: str, address: str, resolver: str) -> list[_components_model.Component]:

@@ -36,6 +36,8 @@ RESTORED_AT = "node-restriction.kubernetes.io/quorate-restored-at"
 # Annotations in which an agent reports about its own Node.
 REVISION = "quorate.io/revision"
 PROBLEM = "quorate.io/problem"
+OUTDATED_PODS = "quorate.io/outdated-pods"
+"""What its pods "still" do that only new pods end."""
 REFRESHED = "quorate.io/refreshed"
 """The last C(RESTORED_AT) that it has followed."""
 

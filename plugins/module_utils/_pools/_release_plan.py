@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
 
 
 def patch(node: _model.Node, release: str, *, now: float) -> dict[str, Any]:
@@ -29,6 +29,15 @@ TAKE_BACK: Mapping[str, Any] = {"metadata": {"labels": {_model.RELEASE: None}}}
 def problem(node: _model.Node) -> str:
     """What the agent of a node reports. The text is not trusted."""
     return one_line(_model.annotation(node, _model.PROBLEM))
+
+
+def outdated_pods(nodes: Mapping[str, _model.Node]) -> list[str]:
+    """A warning for each reason that agents report."""
+    reasons = {name: one_line(_model.annotation(node, _model.OUTDATED_PODS)) for name, node in nodes.items()}
+    return [
+        f"Pods on {show_hosts(name for name in reasons if reasons[name] == reason)} still {reason}. Replace these machines, or drain and reboot them."
+        for reason in sorted(filter(None, set(reasons.values())))
+    ]
 
 
 def pending(node: _model.Node, release: str) -> str:

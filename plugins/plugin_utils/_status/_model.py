@@ -196,6 +196,7 @@ class Node:
     pool: str = ""
     problem: str = ""  # as the agent of a pool reports it
     taints: tuple[str, ...] = ()  # keys of those that keep pods away
+    outdated_pods: str = ""  # as the agent of a pool reports them
 
 
 @dataclasses.dataclass(frozen=True)
@@ -411,6 +412,8 @@ def host(result: Any, *, login: str, wanted: _cluster_topology.Host, plugin: str
 def _tunnel(found: _host_observation.Tunnel) -> Tunnel:
     sends_to = {text(subnet): (text(end["mac"]), text(end["host"])) for subnet, end in found["sends_to"].items()}
     return Tunnel(int(found["vni"]), int(found["port"]), text(found["mac"]), text(found["local"]), int(found["routes"]), sends_to)
+
+
 def _overrides(observation: Observation) -> Iterator[tuple[str, str]]:
     for name, found in observation.get("overrides", {}).items():
         yield from ((name, what) for what in found["blocking"])
@@ -502,6 +505,7 @@ def _node(entry: Mapping[str, Any]) -> Node:
             for one in _entries(entry.get("taints"))
             if one.get("effect") != "PreferNoSchedule"
         ),
+        outdated_pods=text(_mapping(entry.get("annotations")).get(_pools_model.OUTDATED_PODS)),
     )
 
 

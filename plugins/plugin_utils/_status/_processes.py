@@ -34,3 +34,7 @@ def deviations(facts: Facts) -> Iterator[Finding]:
 def outdated_pods(facts: Facts) -> Iterator[Finding]:
     for what, names in _outdated_pods.sentences({name: host.outdated_pods for name, host in facts.hosts.items()}):
         yield Finding(WARNING, NODES, what, playbook(facts, "site", _outdated_pods.RENEWS), names)
+    of_pools = {name: {node.outdated_pods: ()} for name, node in facts.api.nodes.items() if node.pool and node.outdated_pods}
+    for what, names in _outdated_pods.sentences(of_pools):
+        drain = f"kubectl drain {min(names)} --ignore-daemonsets --delete-emptydir-data"
+        yield Finding(WARNING, NODES, f"{what}. Replace these machines, or drain and reboot them", drain, names)

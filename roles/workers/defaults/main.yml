@@ -20,7 +20,7 @@ workers_kube_proxy_unit_template: kube-proxy.service.j2
 # Seconds to wait for each program to become ready.
 workers_ready_timeout: 120
 
-# Whether to drain a running node before it is changed. In the playbooks upgrade and reboot, upgrade_drain decides it.
+# Whether to drain a running node before it is changed, or to replace its outdated pods. In the playbooks upgrade and reboot, upgrade_drain decides it.
 # Seconds to wait until the node is drained.
 # Whether to evict pods with emptyDir volumes, whose data is lost, and pods without a controller.
 workers_drain: false

@@ -69,6 +69,7 @@ argument_specs:
         description:
           - Whether to drain a running node before it is changed. In the playbooks C(upgrade) and C(reboot), C(upgrade_drain) decides it.
           - An empty value is refused.
+          - If it is true, C(site) also drains the nodes whose pods are outdated, such as by a former runc, and ends their remaining pods.
         type: bool
         default: false
       workers_drain_timeout:

@@ -72,3 +72,16 @@ def test_files_without_a_component(on_host, wanted, differs):
     file = on_host and {"digest": hashlib.sha256(on_host.encode()).hexdigest()}
     result = run({**observed, "files": {**observed["files"], "/etc/timer": file}}, files=[{"path": "/etc/timer", "content": wanted}])
     assert result["differing_files"] == (["/etc/timer"] if differs else [])
+
+
+def test_override_stops_a_change_of_files_but_not_a_start() -> None:
+    observed = {**observation(active="failed"), "overrides": {"web": {"blocking": ["/a.conf replaces it."], "settings": {}}}}
+    assert run(observed)["actions"] == {"web": "start"}
+    assert "/a.conf replaces it." in run(observed, components=[{**WEB, "unit": "[Service]\nExecStart=/new\n"}])["msg"]
+
+
+def test_process_that_deviates_is_restarted() -> None:
+    observed = observation()
+    observed["components"]["web"]["unit"]["process"] = True
+    observed["components"]["web"]["deviations"] = ["it runs with another flag"]
+    assert run(observed)["plan"] == ["restart web.service (it runs with another flag)"]

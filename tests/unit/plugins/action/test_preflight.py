@@ -13,6 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._immutable import SETTINGS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, Facts, Finding
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
 from tests import observations
 
 REQUIREMENTS = {"clock_skew": 5, "free_space": 0, "features": [], "cgroup_v1": False, "firewall_configured": False}
@@ -165,3 +166,11 @@ def test_missing_or_damaged_settings_are_not_compared(contents: dict[str, str]) 
 def test_versions_are_compared_only_if_requested() -> None:
     assert not run().get("failed")
     assert "1.36.4 runs, 1.37.1 is wanted (on m1, w1)" in run(other_version=True)["msg"]
+
+
+@pytest.mark.parametrize(("playbook", "stops"), [("site", True), ("upgrade", True), ("", False)])
+def test_override_of_a_wanted_component_stops_only_the_playbooks_that_apply_the_inventory(playbook, stops, capsys) -> None:
+    _run_plan.keep(_model.Plan(cluster=_model.Cluster(playbook=_model.Playbook(name=playbook))))
+    result = run(w1={"overrides": {name: {"blocking": [f"/{name}.conf replaces it."], "settings": {}} for name in ("kubelet", "docker")}})
+    said = str(result) + capsys.readouterr().err
+    assert (bool(result.get("failed")), "w1: /kubelet.conf replaces it." in said, "docker" in said) == (stops, True, False)

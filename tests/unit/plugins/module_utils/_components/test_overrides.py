@@ -237,3 +237,18 @@ def test_program_that_was_replaced_counts_only_with_other_content(start, tmp_pat
     os.unlink(program)
     found = {"unit": {"program": program}, "program_digest": _overrides.program_digest(pid)}
     assert bool(_model.deviations(found, {"artifacts": {program: _files.sha256_of(shutil.which(by))}})) is is_other
+
+
+@pytest.mark.parametrize(
+    ("written", "running", "expected"),
+    [
+        ("ROOT/haproxy -Ws -f a", "ROOT/haproxy -sf 7 -x sockpair@4 -Ws -f a", []),
+        ("ROOT/haproxy -Ws -f a", "ROOT/haproxy -Ws -f b", ["arguments"]),
+        ("/usr/bin/env python3 a --b=1", "python3 a --b=2", ["--b"]),
+        ("/usr/bin/env python3 guard keepalived", "keepalived", []),
+        ("/bin/sh -c kubelet", "kubelet", []),
+    ],
+)
+def test_programs_of_the_operating_system(tmp_path, written, running, expected):
+    shutil.copy(shutil.which("sh"), tmp_path / "haproxy")
+    assert _overrides._other_flags(*(line.replace("ROOT", str(tmp_path)).split() for line in (written, running))) == expected

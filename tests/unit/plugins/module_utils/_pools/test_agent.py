@@ -1,4 +1,4 @@
-"""The agent of a machine that has survived a restore of etcd."""
+"""What the agent of a running machine does after a restore of etcd, and with outdated pods."""
 
 from __future__ import annotations
 
@@ -6,9 +6,9 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe, _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _units
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _agent, _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _agent, _machine, _model, _release_plan
 
 
 @pytest.mark.parametrize(("restored", "refreshed", "restarts"), [("", "", False), ("5", "", True), ("5", "5", False), ("7", "5", True)])
@@ -26,3 +26,24 @@ def test_components_that_watch_the_api_restart_once_after_each_restore(monkeypat
     units = [sorted(word for word in call.args if word.endswith(".service")) for call in systemctl.call_args_list]
     assert units == [["flanneld.service", "kube-proxy.service", "kubelet.service"]] * restarts
     assert annotations[_model.REFRESHED] == restored
+
+
+def test_outdated_pods_are_reported_until_they_are_gone(monkeypatch):
+    files = [{"path": "/opt/quorate/runc/1.2/runc"}, {"path": "/opt/quorate/kubernetes/1.37.1/kubelet"}]
+    versions = _machine.versions({"programs": {name: {"files": files} for name in ("amd64", "arm64")}})
+    state, running = {"name": "web-1", "uid": "1", "revision": "a", "definition": {}, "versions": versions}, ["1.1", "1.1"]
+    monkeypatch.setattr(_files, "read_json", lambda _path: dict(state))
+    monkeypatch.setattr(_outdated_pods, "of_runtime", lambda wanted: [(f"use {one} instead of {wanted['runc']}", "") for one in running])
+    node, client = {"metadata": {"uid": "1", "labels": {}, "annotations": {}}}, mock.Mock()
+
+    def merge(_path, patch, **_options):
+        node["metadata"]["annotations"] = {key: value for key, value in patch["metadata"]["annotations"].items() if value is not None}
+
+    client.merge.side_effect = merge
+    with mock.patch.multiple(_agent.Agent, _own_node=lambda _self: (client, node), _renew=mock.DEFAULT, _wait=mock.DEFAULT):
+        _agent.Agent().step()
+        [warning] = _release_plan.outdated_pods({"web-1": node})
+        assert warning.startswith("Pods on web-1 still use 1.1 instead of 1.2.")
+        running.clear()
+        _agent.Agent().step()
+    assert _release_plan.outdated_pods({"web-1": node}) == []

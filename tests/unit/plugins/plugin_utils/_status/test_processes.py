@@ -1,0 +1,52 @@
+"""Findings about processes and pods that do not run as they were defined."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _findings, _model
+from tests import observations
+
+from .examples import facts
+
+RUNC = "use runc 1.1 instead of 1.2"
+UNIT = {"active": "active", "static": False, "enabled": True, "program": "/opt/kubelet"}
+SETTINGS = {
+    "1": {"path": "/a.conf", "name": "maxPods", "value": "5", "written": "6"},
+    "2": {"path": "/a.conf", "name": "same", "value": "5", "written": "5"},
+    "3": {"path": "/b.conf", "name": "", "value": "5", "written": ""},
+}
+
+
+@pytest.mark.parametrize(
+    ("sections", "what", "command"),
+    [
+        (
+            {"outdated_pods": {RUNC: ["a/b", "a/c\x1b"]}},
+            f"pods on w1, w2 still {RUNC}: a/b, a/b, a/c and 1 more",
+            "site -e workers_drain=true",
+        ),
+        ({"overrides": {"kubelet": {"blocking": ["/a replaces it"], "settings": {}}}}, "w1, w2: /a replaces it", "status kubelet"),
+        (
+            {"overrides": {"kubelet": {"blocking": [], "settings": SETTINGS}}},
+            "w1, w2: /a.conf overrides maxPods of kubelet",
+            "status kubelet",
+        ),
+        (
+            {"components": {"kubelet": {"unit": UNIT, "program_digest": "1"}}, "artifacts": {"/opt/kubelet": "2"}},
+            "kubelet on w1, w2 needs a restart: it runs another program than /opt/kubelet",
+            "site",
+        ),
+    ],
+)
+def test_hosts_with_one_cause_share_a_warning(sections, what, command):
+    observed = {**observations.ordinary(), "components": {}, "files": {}, "certificates": {}, "reboot": None, "space": {}, **sections}
+    host = _model.host({"ansible_facts": {"host_observation": observed}}, login="w1", plugin="flannel", wanted={})
+    changes = {name: getattr(host, name) for name in ("outdated_pods", "overrides", "deviations")}
+    [finding] = _findings.findings(facts(hosts={"w1": changes, "w2": changes}))
+    assert (finding.state, finding.what, finding.command.endswith(command)) == ("warning", what, True)
+
+
+def test_machine_of_a_pool_with_outdated_pods():
+    found = _findings.findings(facts(nodes={"w1": {"pool": "web", "outdated_pods": RUNC}}))
+    assert [one.command.split()[:3] for one in found if f"pods on w1 still {RUNC}" in one.what] == [["kubectl", "drain", "w1"]]
