@@ -17,9 +17,6 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _processes
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _flanneld
 
-Found = Iterator[tuple[str, str]]
-"""Reasons, each with NAMESPACE/NAME of a pod, or an empty text if its name is unknown."""
-
 SHIMS = ("containerd-shim", "conmon")
 """The parents of containers. They outlive the container runtime."""
 
@@ -35,8 +32,11 @@ def observe(versions: Mapping[str, str]) -> dict[str, list[str]]:
     return {reason: sorted(filter(None, pods[reason])) for reason in sorted(pods)}
 
 
-def of_runtime(versions: Mapping[str, str]) -> Found:
-    """A pod keeps its shim, and containerd creates even the later containers of a pod with the OCI runtime of its first one."""
+def of_runtime(versions: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    """Reasons, each with NAMESPACE/NAME of a pod, or an empty text if its name is unknown.
+
+    A pod keeps its shim, and containerd creates even the later containers of a pod with the OCI runtime of its first one.
+    """
     installed = _artifacts_observe.record()
     digests = _files.Digests(_artifacts_observe.DIGESTS).load()
     for pid in _processes.every():

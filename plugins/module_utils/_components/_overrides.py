@@ -45,8 +45,6 @@ PROGRAMS = {component.name: component.file for component in _component_table.com
 SHORT_LIVED = 2.0
 """Seconds. A younger process may be a command that prints its version."""
 
-Texts = Mapping[str, str]
-
 
 def _read(path: str) -> str:
     try:
@@ -64,7 +62,7 @@ def own_texts(name: str, paths: Iterable[str]) -> dict[str, str]:
 class Service:
     """A unit of the collection, as systemd puts it together from these texts and the drop-ins of others."""
 
-    def __init__(self, name: str, own: Texts) -> None:
+    def __init__(self, name: str, own: Mapping[str, str]) -> None:
         component = _model.Component(name)
         self._name, self._unit, self._service = name, component.unit_path, component.service
         self._own = {**own, component.inputs_path: _model.inputs_file(component, "digest").content}
@@ -97,7 +95,7 @@ class Service:
                 {name: (path, text) for name, text in (_unit_file.variables(value) if value else dict.fromkeys(found, "")).items()}
             )
         for _path, pattern in _after_reset(self._values("EnvironmentFile")):
-            for path in sorted(glob.glob(pattern.removeprefix("-"))):
+            for path in sorted(glob.glob(pattern.lstrip("-"))):
                 found.update({name: (path, text) for name, text in _unit_file.variables_of_file(_read(path)).items()})
         for path, value in _after_reset(self._values("UnsetEnvironment")):
             unset = set(_unit_file.words(value))
@@ -128,7 +126,7 @@ class Service:
                 yield path, "mounts something over the configuration"
 
     def _covers(self, mount: str) -> bool:
-        source, target, *_options = (*mount.removeprefix("-").split(":"), "")
+        source, target, *_options = (*mount.lstrip("-").split(":"), "")
         return target not in ("", source) and any(f"{path}/".startswith(f"{target.rstrip('/')}/") for path in self._own)
 
     def _of_environment(self) -> Iterator[tuple[str, str]]:
@@ -177,7 +175,7 @@ def _after_reset(values: Sequence[tuple[str, str]]) -> Sequence[tuple[str, str]]
     return values[max((number + 1 for number, (_path, value) in enumerate(values) if not value), default=0) :]
 
 
-def of(name: str, written: Texts, wanted: Texts | None = None) -> Overrides:
+def of(name: str, written: Mapping[str, str], wanted: Mapping[str, str] | None = None) -> Overrides:
     """What overrides a component with the texts that are written, or would do so with the wanted ones."""
     service, ours = Service(name, written if wanted is None else wanted), _override_plan.settings(name, written)
     settings: dict[str, OverriddenSetting] = {
@@ -206,7 +204,7 @@ def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]]) -> d
 def _started_by_hand(commands: Mapping[str, Sequence[str]]) -> Iterator[tuple[str, int]]:
     """Such a process holds the ports of its component, and would answer its readiness checks."""
     installed = _artifacts_observe.record()
-    programs = {pid: program for pid in _processes.every() if (program := _processes.program(pid)) in installed}
+    programs = {pid: program for pid in (_processes.every() if installed else ()) if (program := _processes.program(pid)) in installed}
     for pid, program in programs.items():
         names = [name for name in commands if PROGRAMS.get(name) == os.path.basename(program)]
         if not names or _is_of_unit(pid, names) or programs.get(_processes.parent(pid)) == program:
@@ -224,7 +222,7 @@ def _is_of_unit(pid: int, names: Iterable[str]) -> bool:
     return _model.INPUTS_VARIABLE in _processes.environment(pid) or any(f"/{name}.service" in cgroup for name in names)
 
 
-def deviations(name: str, pid: int, own: Texts) -> list[str]:
+def deviations(name: str, pid: int, own: Mapping[str, str]) -> list[str]:
     """How a process differs from what a restart would give it, a sentence each. That happens if an override was removed after its start."""
     service = Service(name, own)
     if name not in PROGRAMS or service.blocking():

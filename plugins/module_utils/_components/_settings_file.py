@@ -18,8 +18,6 @@ QUOTED = r"""(?:"(?:\\.|[^"\\\n])*"|'[^'\n]*')"""
 YAML_KEY = re.compile(rf"( *)({QUOTED}|[^\s\"'-][^:]*):(?: (.*))?$")
 TOML_LINE = re.compile(rf"((?:{QUOTED}|[^=\"'])+)=(.*)")
 
-Settings = Iterator[tuple[str, str]]
-
 
 def of_yaml(text: str) -> dict[str, str]:
     with contextlib.suppress(ValueError):
@@ -59,7 +57,7 @@ def _lines(text: str) -> Iterator[str]:
     return filter(None, (re.sub(rf"({QUOTED})|(?:^|\s)#.*", r"\1", line).rstrip() for line in text.splitlines()))
 
 
-def _of_data(name: str, data: Any) -> Settings:
+def _of_data(name: str, data: Any) -> Iterator[tuple[str, str]]:
     if isinstance(data, dict):
         for key, value in data.items():
             yield from _of_data(f"{name}.{key}".lstrip("."), value)
@@ -67,7 +65,7 @@ def _of_data(name: str, data: Any) -> Settings:
         yield name, _plain(json.dumps(data))
 
 
-def _inline(name: str, value: str, separator: str) -> Settings:
+def _inline(name: str, value: str, separator: str) -> Iterator[tuple[str, str]]:
     """A mapping on one line has several settings."""
     if inner := re.fullmatch(r"\{([^{}\[\]]*)\}", value.strip()):
         for key, _separator, text in (entry.partition(separator) for entry in inner[1].split(",") if entry.strip()):
