@@ -17,6 +17,7 @@
 - name: Check the inventory and observe the hosts that stay
   import_playbook: stages/observe.yml
   vars:
+    __cluster_manifests: true
     # The members that stay remain as they are.
     __cluster_playbook: {keeps_etcd: true}
     __cluster_expelled: "{{ remove_hosts | default([]) if remove_compromised | default(false) | bool else [] }}"

@@ -7,6 +7,7 @@
   import_playbook: stages/observe.yml
   vars:
     __cluster_restores: true
+    __cluster_manifests: true
     __cluster_playbook: {replaces_etcd: true}
 
 - name: Query the status of etcd

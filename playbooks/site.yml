@@ -4,6 +4,7 @@
   import_playbook: stages/observe.yml
   vars:
     __cluster_installs: true
+    __cluster_manifests: true
     __cluster_playbook: {name: site, leaves_out: true, renews_pods: true}
 - name: Begin the preview, if there are plan files
   import_playbook: stages/begin_preview.yml

@@ -148,7 +148,11 @@ finish:
   - {name: Hand the nodes over to the cloud controller manager, run: addons/cloud_nodes, once: survey.nodes, needs: cluster.cloud_nodes, compares: true}
   - {name: Wait for the CNI of the inventory, run: addons/await_network, once: survey.nodes, needs: cluster.own_network_nodes}
   # After the nodes, because pods need a node that is ready.
-  - {name: Apply the objects of the inventory, run: addons/objects, once: cluster.masters, settings: [addons_objects, addons_text], compares: true}
+  - name: Apply the objects of the inventory
+    run: addons/objects
+    once: cluster.masters
+    settings: [addons_files, addons_objects, addons_text]
+    compares: true
   - {name: Apply the add-ons, run: addons/install, once: cluster.masters, compares: true}
 
 after_changes:

@@ -10,6 +10,8 @@
   any_errors_fatal: true
   vars:
     __cluster_updates_records: true
+    # True in playbooks with the stage finish. The others, such as heal, work without the manifests and their vault password.
+    __cluster_manifests: false
   tasks:
     - name: Check the inventory, take the lock of the cluster, read its records, and ask its masters
       ansible.builtin.import_role:

@@ -1,7 +1,7 @@
 ---
 - name: Check the inventory and observe the hosts
   import_playbook: observe.yml
-  vars: {__cluster_installs: true, __cluster_saves_keys: true}
+  vars: {__cluster_installs: true, __cluster_manifests: true, __cluster_saves_keys: true}
 
 - name: Read the state of the cluster, if versions change
   import_playbook: cluster_state.yml

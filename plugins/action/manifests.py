@@ -1,53 +1,51 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module manifests. It reads YAML and templates, and contacts the host only if objects differ."""
+"""Action plugin of the module manifests. It reads files, text and templates, and contacts the host only if objects differ."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping
+import os
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-import yaml
-from ansible.errors import AnsibleActionFail
+from ansible.utils.display import Display
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan, _object_record
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import SHOWN_PROBLEMS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _base, _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _reader
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import Manifest, Source
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
 
-# The parser of libyaml is ten times as fast, if it is installed.
-_Base: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+SOURCES = ("files", "objects", "relative_to", "templates", "text")
+"""The options that only the control node reads."""
 
 
-class _Loader(_Base):
-    """Reads YAML like Kubernetes does. Dates stay text."""
-
-
-_Loader.yaml_implicit_resolvers = {
-    first: [(tag, pattern) for tag, pattern in resolvers if tag != "tag:yaml.org,2002:timestamp"]
-    for first, resolvers in yaml.SafeLoader.yaml_implicit_resolvers.items()
-}
-
-
-def objects_of(arguments: dict[str, Any], texts: Iterable[str] = ()) -> list[Any]:
-    """All objects of a task as plain data: from the list, from the templates, and from the text."""
-    given = arguments.get("objects") or []
-    if not isinstance(given, list):
-        raise AnsibleActionFail(f"objects must be a list, but it is {type(given).__name__}.")
-    try:
-        # Pass bytes, because libyaml takes Ansible's string type for a file. In ansible-core 2.18, text.encode() returns such a type, too.
-        given_texts = [str.encode(text) for text in (*texts, arguments.get("text") or "")]
-        documents = [document for text in given_texts for document in yaml.load_all(text, Loader=_Loader)]
-    except yaml.YAMLError as error:
-        raise AnsibleActionFail(f"The text is not valid YAML: {error}") from error
-    # Convert through JSON, because templates return Ansible's own types, and vaulted values are decrypted only when they are read.
-    plain: list[Any] = json.loads(json.dumps([*given, *documents], default=str))
-    return plain
+def objects_of(
+    arguments: Mapping[str, Any], rendered: Sequence[Source] = (), *, directory: str = ".", loader: Any = None
+) -> list[Manifest]:
+    """All objects of a task. One error has all problems. C(directory) is the default of the option relative_to."""
+    objects, text, files = arguments.get("objects") or [], arguments.get("text") or "", _text_values.as_list(arguments.get("files"))
+    for option, value, kind in (("objects", objects, list), ("text", text, str), ("files", files, list)):
+        if not isinstance(value, kind):
+            raise _base.Refused(f"{option} must be {'a list' if kind is list else 'text'}, but it is {type(value).__name__}.")
+    directory = os.path.join(directory, os.path.expanduser(str(arguments.get("relative_to") or "")))
+    given = _reader.Given(objects=objects, rendered=rendered, text=text, files=[*map(str, files)], directory=directory)
+    reading = _reader.read(given, loader=loader)
+    for warning in reading.warnings[:SHOWN_PROBLEMS]:
+        Display().warning(warning)
+    if reading.problems:
+        lines = [f"{problem.what}. {problem.remedy}." for problem in reading.problems[:SHOWN_PROBLEMS]]
+        more = [f"And {len(reading.problems) - len(lines)} more."] if len(reading.problems) > len(lines) else []
+        raise _base.Refused("\n".join(["No object was changed, because the manifests cannot be used:", *lines, *more]))
+    return reading.objects
 
 
 def is_applied(arguments: Mapping[str, Any], objects: Iterable[Mapping[str, Any]], observed: Iterable[Observation]) -> bool:
@@ -65,7 +63,7 @@ def observed(task_vars: Mapping[str, Any]) -> list[Observation]:
     return list(_observation.of_hosts(masters, task_vars.get("hostvars") or {}, run=_observation.run_of(task_vars)).values())
 
 
-def _note(notes: _journal.Notes, objects: list[dict[str, Any]], *, reported: Iterable[Mapping[str, Any]], action: str) -> None:
+def _note(notes: _journal.Notes, objects: list[Manifest], *, reported: Iterable[Mapping[str, Any]], action: str) -> None:
     """Names come from the task. The master only says which objects differ, and may have added the default namespace."""
     differing = {(one["kind"], one["name"], one["namespace"]) for one in reported if one["action"] != _manifests_plan.UNCHANGED}
     named = [(_manifests_plan.identity(thing), thing) for thing in objects]
@@ -75,7 +73,9 @@ def _note(notes: _journal.Notes, objects: list[dict[str, Any]], *, reported: Ite
         if differing & {(name.kind, name.name, namespace) for namespace in (name.namespace, "", name.namespace or "default")}
     ]
     for name, thing in chosen or named:
-        notes.add(kind="object", name=str(name), action=action, content=thing, host=_journal.CLUSTER)
+        notes.add(
+            kind="object", name=str(name), action=action, content=thing, details=[thing.file] if thing.file else (), host=_journal.CLUSTER
+        )
 
 
 class ActionModule(_api.ApiAction):
@@ -84,17 +84,19 @@ class ActionModule(_api.ApiAction):
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = dict(self._task.args)
         present = arguments.get("state", "present") == "present"
+        templates = _templates.Templates(self, task_vars)
+        rendered = [Source.of_text(f"the result of {name}", templates.text(name)) for name in arguments.get("templates") or []]
         try:
-            templates = _templates.Templates(self, task_vars)
-            objects = _manifests_plan.checked(objects_of(arguments, [templates.text(name) for name in arguments.get("templates") or []]))
-        except _manifests_plan.ManifestError as error:
+            directory = str(task_vars.get("role_path") or task_vars.get("playbook_dir") or ".")
+            objects = objects_of(arguments, rendered, directory=directory, loader=self._loader)
+        except _base.Refused as error:
             return {"failed": True, "msg": str(error), "executions": 0}
         result = self._apply(objects, task_vars)
         if result.get("changed"):
             _note(self.notes, objects, reported=result.get("objects") or (), action="apply" if present else "delete")
         return result
 
-    def _apply(self, objects: list[dict[str, Any]], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def _apply(self, objects: list[Manifest], task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = self._task.args
         present = arguments.get("state", "present") == "present"
         if not objects:
@@ -113,7 +115,7 @@ class ActionModule(_api.ApiAction):
             steps = _manifests_plan.plan_without_server(objects, present=present)
             return {**_manifests_plan.report(steps), "msg": f"There is no cluster yet: {error}", "waiting": [], "executions": 0}
         hidden = {"identity": identity, "documents": json.dumps(objects)}
-        given = {key: value for key, value in self.public_arguments().items() if key not in ("objects", "templates", "text")}
+        given = {key: value for key, value in self.public_arguments().items() if key not in SOURCES}
         timeout = float(arguments.get("wait_timeout", 300))
         merge = _api.first_with_last_wait
         return self.poll({**given, **hidden}, task_vars=task_vars, timeout=timeout, merge=merge)

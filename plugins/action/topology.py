@@ -28,9 +28,10 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _network_checks,
     _other_tools,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS, Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._topology import problems, topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _run_lock
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _inventory_check
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _inventory_records, _memory, _scale_record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _remote_state
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model, _run_plan
@@ -56,6 +57,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "expelled": {"type": "list", "elements": "str", "default": []},
     "installs": {"type": "bool", "default": False},
     "lock": {"type": "bool", "default": True},
+    "manifests": {"type": "bool", "default": True},
     "needs_addresses": {"type": "bool", "default": False},
     "playbook": {
         "type": "dict",
@@ -164,6 +166,8 @@ class ActionModule(_base.LocalAction):
         _deprecated_variables.warn(settings.given.values())
         warnings = [*remote_warnings, *read.warnings, *_flag_checks.warnings(inventory), *_network_checks.warnings(inventory)]
         warnings += _cloud_names.warnings(inventory)
+        manifest_problems, manifest_warnings = self._manifest_findings(inventory, folder=beside, arguments=arguments)
+        found, warnings = found + manifest_problems, warnings + manifest_warnings
         result = {"warnings": warnings[:SHOWN_PROBLEMS]} if warnings else {}
         if found:
             refused = refusal(found)
@@ -235,6 +239,12 @@ class ActionModule(_base.LocalAction):
                 return []
 
         return list(_unread_files.unread_problems(read=read, others=others, groups=groups, hosts=variables, lost=lost))
+
+    def _manifest_findings(self, inventory: Inventory, *, folder: str, arguments: Mapping[str, Any]) -> tuple[list[Problem], list[str]]:
+        """Only the first check of a run reads the manifests."""
+        if arguments["run"] or not arguments["manifests"]:
+            return [], []
+        return _inventory_check.check(inventory, directory=folder, loader=self._loader)
 
     def _tasks_problem(self, path: str) -> str:
         """Why a path is no tasks file; empty if it is one."""

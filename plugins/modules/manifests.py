@@ -14,6 +14,8 @@ description:
   - Objects are applied with server-side apply, so other field managers keep their fields.
   - If an earlier call set a field and this one does not, the field is removed.
   - The API server checks all objects with a dry run before the first one is changed. The module reports all errors at once.
+  - Files, text and templates are read as C(kubectl apply -f) reads them. Of two objects with the same name the later one is applied, in the order
+    O(objects), O(templates), O(text), O(files).
   - It needs one remote execution, on any host that reaches an API server. Only a long wait needs a few more.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
@@ -25,6 +27,17 @@ attributes:
     details:
       - If no API server responds yet, the module reports that all objects would be created.
 options:
+  files:
+    description:
+      - Files, directories or patterns on the control node with objects, as YAML or JSON. They may be encrypted with Ansible Vault, and are no templates.
+      - Of a directory, the files that end with C(.yaml), C(.yml) or C(.json) are read. Its subdirectories are not.
+    type: list
+    elements: path
+    default: []
+  relative_to:
+    description:
+      - The directory at which relative paths in O(files) begin. By default that of the role which has the task, or else that of the playbook.
+    type: path
   objects:
     description:
       - Objects, in any order. Namespaces, custom resource definitions and other dependencies are applied first.
@@ -75,7 +88,7 @@ options:
     type: str
   documents:
     description:
-      - All objects from O(objects), O(templates) and O(text). Set by the action plugin.
+      - All objects from O(objects), O(templates), O(text) and O(files). Set by the action plugin.
     type: json
 """
 
@@ -87,7 +100,7 @@ EXAMPLES = r"""
         kind: Namespace
         metadata:
           name: shop
-    text: "{{ lookup('ansible.builtin.file', 'shop.yml') }}"
+    files: [files/shop.yml]
 
 - name: Create a workload and wait until it is ready
   quorate.kubernetes.manifests:
@@ -145,6 +158,7 @@ executions:
   type: int
 """
 
+import functools
 import json
 import time
 from collections.abc import Mapping
@@ -152,12 +166,20 @@ from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan, _object_record, _readiness
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
+    _client,
+    _manifests_plan,
+    _object_record,
+    _object_text,
+    _readiness,
+)
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,
     "objects": {"type": "list", "elements": "dict", "default": []},
-    # Rendered by the action plugin, and never sent to the host.
+    # Read by the action plugin, and never sent to the host.
+    "files": {"type": "list", "elements": "path", "default": []},
+    "relative_to": {"type": "path"},
     "templates": {"type": "list", "elements": "str", "default": []},
     "text": {"type": "str", "default": ""},
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
@@ -184,7 +206,7 @@ class Manifests:
     def __init__(self, client: _client.Client, *, manager: str, objects: list[dict[str, Any]]) -> None:
         self._client = client
         self._manager = manager
-        self._objects = _manifests_plan.in_order(_manifests_plan.checked(objects))
+        self._objects = _manifests_plan.in_order(map(_manifests_plan.without_origin, _manifests_plan.checked(objects)))
         self._defined = _manifests_plan.defined_kinds(self._objects)
         self._live: dict[_manifests_plan.Identity, Mapping[str, Any]] = {}
 
@@ -196,7 +218,7 @@ class Manifests:
             try:
                 steps.append(self._plan_one(self._located(wanted), _manifests_plan.new_namespaces(steps)))
             except _client.KubernetesError as error:
-                rejected.append(f"{_manifests_plan.identity(wanted)}: {error}")
+                rejected.append(f"{_manifests_plan.identity(wanted)}: {_object_text.without_secrets(str(error), wanted)}")
         if rejected:
             raise _client.KubernetesError("Nothing was changed, because the API server refuses: " + "; ".join(rejected))
         return steps
@@ -220,9 +242,10 @@ class Manifests:
                 self._apply_one(step)
             except _client.KubernetesError as error:
                 before = f" Done before: {', '.join(done)}." if done else ""
+                cause = _object_text.without_secrets(str(error), step.wanted)
                 raise _client.KubernetesError(
-                    f"{step.identity} was not {step.action}: {error}{before} Remove the cause and run again."
-                ) from error
+                    f"{step.identity} was not {step.action}: {cause}{before} Remove the cause and run again."
+                ) from None
             done.append(f"{step.identity} {step.action}")
 
     def remember(self, record: str, objects: list[dict[str, Any]]) -> None:
@@ -350,7 +373,7 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     result = {
         **_manifests_plan.report(steps),
         "waiting": list(pending.causes),
-        "warnings": client.warnings,
+        "warnings": [functools.reduce(_object_text.without_secrets, objects, warning) for warning in client.warnings],
     }
     if pending.causes and (last or pending.terminal):
         result["failed"] = True

@@ -52,6 +52,11 @@ options:
       - Whether to take the lock that prevents two runs on the same inventory. It is never taken in check mode.
     type: bool
     default: true
+  manifests:
+    description:
+      - Internal. Whether to read and check the manifests that the inventory names. A playbook that applies none must not depend on them.
+    type: bool
+    default: true
   needs_addresses:
     description:
       - Whether to fail if the address of a master or of a member of etcd is not known yet.

@@ -120,6 +120,9 @@ def test_variables_start_with_the_name_of_their_role(role: Path) -> None:
 
 # Paths on the control node, besides pki_directory and its copies in other roles.
 CONTROL_NODE_PATHS = {
+    "addons_cloud_files",
+    "addons_files",
+    "addons_network_files",
     "cluster_plan_approved",
     "cluster_plan_json",
     "cluster_plan_markdown",

@@ -155,6 +155,12 @@ def group_prefix(api_version: str) -> str:
     return f"/apis/{api_version}" if "/" in api_version else f"/api/{api_version}"
 
 
+def encoded(body: Mapping[str, Any]) -> bytes:
+    """JSON that is the same as YAML, which server-side apply parses. YAML refuses an emoji as two escapes, and folds some characters without one."""
+    text = json.dumps(body, ensure_ascii=False, separators=(",", ":"))
+    return re.sub(r"[\x7f-\x9f\u2028\u2029\ud800-\udfff\ufeff\ufffe\uffff]", lambda found: f"\\u{ord(found[0]):04x}", text).encode()
+
+
 def _file_in_memory() -> IO[bytes]:
     if hasattr(os, "memfd_create"):
         return os.fdopen(os.memfd_create("quorate-identity", os.MFD_CLOEXEC), "wb")
@@ -346,7 +352,7 @@ class Client:
     ) -> dict[str, Any]:
         """Send a request and return the JSON response. All methods but POST are safe to retry, and are retried while the server is unavailable."""
         target = path + ("?" + urllib.parse.urlencode(query) if query else "")
-        content = json.dumps(body).encode() if body is not None else None
+        content = encoded(body) if body is not None else None
         headers = {"Accept": "application/json", "Content-Type": content_type, "User-Agent": "quorate.kubernetes"}
         end = time.monotonic() + (0 if method == "POST" else self._patience)
         while True:

@@ -5,12 +5,12 @@
 
 from __future__ import annotations
 
-import copy
 import dataclasses
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._object_text import object_texts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
 
 # Order in which kinds are applied: an object comes after those that it needs. Other kinds come between this list and the next one.
 _FIRST = (
@@ -40,7 +40,7 @@ _FIRST = (
 _LAST = ("APIService", "ValidatingWebhookConfiguration", "MutatingWebhookConfiguration")
 
 # Metadata that the API server sets.
-_SERVER_METADATA = ("managedFields", "resourceVersion", "generation", "uid", "creationTimestamp", "selfLink", "deletionTimestamp")
+SERVER_METADATA = ("managedFields", "resourceVersion", "generation", "uid", "creationTimestamp", "selfLink", "deletionTimestamp")
 
 CREATE, UPDATE, DELETE, UNCHANGED = "created", "updated", "deleted", "unchanged"
 
@@ -100,23 +100,30 @@ def identity(thing: Mapping[str, Any]) -> Identity:
     return Identity(str(thing["apiVersion"]), str(thing["kind"]), str(metadata.get("namespace") or ""), str(metadata["name"]))
 
 
-def checked(objects: Iterable[Any]) -> list[dict[str, Any]]:
-    """Check objects, and unpack objects of kind List. One error reports all problems."""
-    problems: list[str] = []
-    found: list[dict[str, Any]] = []
-    seen: set[Identity] = set()
-    for place, thing in _unpacked(objects):
-        problem = _problem(thing)
-        if problem:
-            problems.append(f"{place}: {problem}")
-            continue
-        if identity(thing) in seen:
-            problems.append(f"{place}: {identity(thing)} is there twice")
-        seen.add(identity(thing))
-        found.append(copy.deepcopy(dict(thing)))
-    if problems:
+def identity_problem(thing: Mapping[str, Any]) -> str:
+    """Why an object has no key; empty if it has one."""
+    metadata = thing.get("metadata")
+    parts = {
+        "apiVersion": thing.get("apiVersion"),
+        "kind": thing.get("kind"),
+        "metadata.name": metadata.get("name") if isinstance(metadata, Mapping) else None,
+    }
+    missing = [name for name, value in parts.items() if not (value and isinstance(value, str))]
+    return f"{'the object' if 'kind' in missing else show_name(thing['kind'])} has no {', '.join(missing)}" if missing else ""
+
+
+def checked(objects: Sequence[Mapping[str, Any]]) -> Sequence[Mapping[str, Any]]:
+    """The objects, if each has a key. The control node has checked more, and knows their files."""
+    if problems := [f"object {number}: {problem}" for number, thing in enumerate(objects, 1) if (problem := identity_problem(thing))]:
         raise ManifestError("These objects cannot be applied: " + "; ".join(problems) + ".")
-    return found
+    return objects
+
+
+def without_origin(thing: Mapping[str, Any]) -> Mapping[str, Any]:
+    """An object that was exported from a cluster, without the metadata that ties it to this cluster. The API server would refuse that."""
+    if not thing["metadata"].get("creationTimestamp"):
+        return thing
+    return {**thing, "metadata": essence(thing)["metadata"]}
 
 
 def in_order(objects: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
@@ -153,9 +160,9 @@ def plan_absent(name: Identity, *, live: Optional[Mapping[str, Any]]) -> ObjectS
     return ObjectStep(name, DELETE, before=essence(live))
 
 
-def plan_without_server(objects: Iterable[Any], *, present: bool) -> list[ObjectStep]:
+def plan_without_server(objects: Iterable[Mapping[str, Any]], *, present: bool) -> list[ObjectStep]:
     """Plan for check mode, if the cluster does not run yet."""
-    things = in_order(checked(objects))
+    things = in_order(objects)
     return [
         plan_present(thing, live=None, result=None, manager="") if present else plan_absent(identity(thing), live=None) for thing in things
     ]
@@ -182,7 +189,7 @@ def waiting_failed(pending: Pending, *, present: bool, seconds: float) -> str:
 def essence(thing: Mapping[str, Any]) -> dict[str, Any]:
     """An object without its status, and without metadata of the server."""
     remaining = {key: value for key, value in thing.items() if key != "status"}
-    remaining["metadata"] = {key: value for key, value in (thing.get("metadata") or {}).items() if key not in _SERVER_METADATA}
+    remaining["metadata"] = {key: value for key, value in (thing.get("metadata") or {}).items() if key not in SERVER_METADATA}
     return remaining
 
 
@@ -221,30 +228,6 @@ def defined_kinds(objects: Iterable[Mapping[str, Any]]) -> dict[tuple[str, str],
 def new_namespaces(steps: Sequence[ObjectStep]) -> set[str]:
     """Namespaces that the steps create."""
     return {step.identity.name for step in steps if step.identity.kind == "Namespace" and step.action == CREATE}
-
-
-def _unpacked(objects: Iterable[Any]) -> list[tuple[str, Any]]:
-    found: list[tuple[str, Any]] = []
-    for number, thing in enumerate(objects, 1):
-        if thing is None:
-            continue  # an empty document between two separators
-        if isinstance(thing, Mapping) and str(thing.get("kind", "")).endswith("List") and isinstance(thing.get("items"), list):
-            found += [(f"object {number}, item {item}", inner) for item, inner in enumerate(thing["items"], 1)]
-        else:
-            found.append((f"object {number}", thing))
-    return found
-
-
-def _problem(thing: Any) -> Optional[str]:
-    if not isinstance(thing, Mapping):
-        return f"it is {type(thing).__name__}, not a mapping with apiVersion, kind and metadata"
-    metadata = thing.get("metadata")
-    missing = [key for key in ("apiVersion", "kind") if not isinstance(thing.get(key), str) or not thing[key]]
-    if not isinstance(metadata, Mapping) or not isinstance(metadata.get("name"), str) or not metadata["name"]:
-        missing.append("metadata.name")
-    if missing:
-        return f"{thing.get('kind') or 'it'} has no {', '.join(missing)}"
-    return None
 
 
 def _rank(kind: str) -> int:

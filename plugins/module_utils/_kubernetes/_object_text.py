@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import base64
+import contextlib
 import json
 import re
 from collections.abc import Mapping, Sequence
@@ -12,6 +14,7 @@ from typing import Any, Optional
 
 SECRET = "(secret)"
 SECRET_CHANGED = "(secret, changed)"
+SHORTEST_HIDDEN = 4
 
 _PLAIN = re.compile(r"[A-Za-z_/][A-Za-z0-9_./:@+-]*\Z")
 # Words that YAML does not read as text.
@@ -21,6 +24,27 @@ _WORDS = frozenset(("true", "false", "yes", "no", "on", "off", "null", "y", "n")
 def object_texts(before: Optional[Mapping[str, Any]], after: Optional[Mapping[str, Any]]) -> tuple[str, str]:
     """Both sides of a diff. It hides the values of Secrets, but shows which of them change."""
     return _text(_hidden(before, None)), _text(_hidden(after, before))
+
+
+def without_secrets(message: str, thing: Optional[Mapping[str, Any]]) -> str:
+    """A message about an object, without its values if it is a Secret. An admission webhook or policy may quote them."""
+    if thing is None or not _is_secret(thing):
+        return message
+    forms = set()
+    for field in ("data", "stringData"):
+        for value in map(str, thing[field].values() if isinstance(thing.get(field), Mapping) else ()):
+            forms |= {value, base64.b64encode(value.encode("utf-8", "replace")).decode()}
+            with contextlib.suppress(ValueError):
+                forms.add(base64.b64decode(value).decode())
+    # Shorter ones would hide the message itself.
+    lines = {" ".join(line.split()) for form in forms for line in form.splitlines() if len(line.strip()) >= SHORTEST_HIDDEN}
+    for line in sorted(lines, key=len, reverse=True):
+        message = message.replace(line, SECRET).replace(json.dumps(line, ensure_ascii=False)[1:-1], SECRET)
+    return message
+
+
+def _is_secret(thing: Mapping[str, Any]) -> bool:
+    return str(thing.get("kind")).lower() == "secret"
 
 
 def _text(value: Optional[Mapping[str, Any]]) -> str:
@@ -66,7 +90,7 @@ def _is_sequence(value: Any) -> bool:
 
 
 def _hidden(thing: Optional[Mapping[str, Any]], former: Optional[Mapping[str, Any]]) -> Optional[Mapping[str, Any]]:
-    if thing is None or thing.get("kind") != "Secret":
+    if thing is None or not _is_secret(thing):
         return thing
     shown = dict(thing)
     for field in ("data", "stringData"):

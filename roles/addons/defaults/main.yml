@@ -36,22 +36,25 @@ addons_admin_group: quorate:admins
 # Where flannel stores its subnets. By default flannel_store.
 addons_flannel_store: "{{ cluster_topology.flannel_store }}"
 
-# More objects to apply: a list of dictionaries, and YAML text with any number of documents.
+# More objects to apply: files or directories, relative to the inventory; a list of dictionaries; YAML text with any number of documents.
+addons_files: []
 addons_objects: []
 addons_text: ""
 
-# Objects of your own CNI, if cluster_network is none. They are applied before the run waits for the nodes.
+# Likewise your own CNI, if cluster_network is none. It is applied before the run waits for the nodes.
+addons_network_files: []
 addons_network_objects: []
-
-# The same as YAML text, with any number of documents.
 addons_network_text: ""
 
-# The cloud controller manager, with cluster_cloud_provider: external. Likewise a list of dictionaries, and YAML text.
+# Likewise the cloud controller manager, with cluster_cloud_provider: external.
+addons_cloud_files: []
 addons_cloud_objects: []
 addons_cloud_text: ""
 
 # Whether a cloud controller manager runs, so that a run has it initialize all nodes. Set it if you install one by other means.
-addons_cloud_runs: "{{ addons_cloud_objects | quorate.kubernetes.as_list | length > 0 or addons_cloud_text | length > 0 }}"
+addons_cloud_runs: >-
+  {{ addons_cloud_files | quorate.kubernetes.as_list | length > 0 or addons_cloud_objects | quorate.kubernetes.as_list | length > 0
+  or addons_cloud_text | length > 0 }}
 
 # Seconds to wait for the nodes, and then for the add-ons, to become ready.
 addons_ready_timeout: 180

@@ -105,28 +105,45 @@ argument_specs:
           - Template of all objects of Headlamp.
         type: str
         default: headlamp.yml.j2
+      addons_files:
+        description:
+          - Files, directories or patterns with your own manifests, relative to the inventory. They are read as C(kubectl apply -f) reads them.
+          - They may be encrypted with Ansible Vault. See docs/howto/manifests.md.
+        type: list
+        elements: path
+        default: []
       addons_objects:
         description:
           - Your own objects. An object that you remove from this list stays in the cluster.
         type: list
         elements: dict
         default: []
+        no_log: true
       addons_text:
         description:
           - Your own objects, as YAML text with any number of documents.
         type: str
         default: ''
+        no_log: true
+      addons_cloud_files:
+        description:
+          - Manifests of the cloud controller manager, named as in O(addons_files).
+        type: list
+        elements: path
+        default: []
       addons_cloud_objects:
         description:
           - Objects of the cloud controller manager. They are applied before all other add-ons, if C(cluster_cloud_provider) is V(external).
         type: list
         elements: dict
         default: []
+        no_log: true
       addons_cloud_text:
         description:
           - Objects of the cloud controller manager, as YAML text with any number of documents.
         type: str
         default: ''
+        no_log: true
       addons_cloud_runs:
         description:
           - Whether a cloud controller manager runs. Then a run hands all nodes over to it, and waits until it has initialized them.
@@ -163,14 +180,22 @@ argument_specs:
         choices:
           - kubernetes
           - etcd
+      addons_network_files:
+        description:
+          - Manifests of your own CNI, named as in O(addons_files).
+        type: list
+        elements: path
+        default: []
       addons_network_objects:
         description:
           - Objects of your own CNI, if cluster_network is none. They are applied before the run waits for the nodes.
         type: list
         elements: dict
         default: []
+        no_log: true
       addons_network_text:
         description:
           - The same as YAML text, with any number of documents.
         type: str
         default: ""
+        no_log: true

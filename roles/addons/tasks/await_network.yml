@@ -6,5 +6,5 @@
 
 - name: Say what the nodes wait for
   ansible.builtin.debug:
-    msg: Nodes are NotReady, and DNS does not run, until they have a CNI. Install one, or put its manifests into addons_network_text.
+    msg: Nodes are NotReady, and DNS does not run, until they have a CNI. Install one, or name its manifests in addons_network_files.
   when: not __addons_expects_network

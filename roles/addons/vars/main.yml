@@ -24,5 +24,5 @@ __addons_all:
 
 # Whether pods can run by the end of this run. They cannot if the user installs a CNI afterwards.
 __addons_expects_network: >-
-  {{ lookup('quorate.kubernetes.plan', 'survey.has_network') or addons_network_text | length > 0
-  or addons_network_objects | quorate.kubernetes.as_list | length > 0 }}
+  {{ lookup('quorate.kubernetes.plan', 'survey.has_network') or addons_network_files | quorate.kubernetes.as_list | length > 0
+  or addons_network_text | length > 0 or addons_network_objects | quorate.kubernetes.as_list | length > 0 }}

@@ -113,7 +113,7 @@ cluster_plan_fail_on_drift: false
 # A file that cluster_plan_json has written. site and upgrade change nothing if their plan is another one.
 cluster_plan_approved: ""
 
-# external, if a cloud controller manager looks after the nodes. Its manifests belong into addons_cloud_text.
+# external, if a cloud controller manager looks after the nodes. Its manifests belong into addons_cloud_files.
 cluster_cloud_provider: none
 
 # Pools of workers that join by themselves, by name, such as {web: {network: 10.0.1.0/24, maximum: 20}}. See docs/howto/pools.md.
@@ -130,6 +130,7 @@ cluster_foreign_variables:
 __cluster_playbook: {}  # what the playbook says about itself, see the module topology
 __cluster_installs: false  # whether the playbook installs programs. Others do not need their folder
 __cluster_saves_keys: false  # whether it saves an archive of the keys. Others do not need its passphrase
+__cluster_manifests: true  # whether the manifests of the inventory are read and checked
 __cluster_lock: true  # false: other runs may work on the cluster meanwhile
 __cluster_needs: ""  # the kind of host that a playbook works on, if it has no plan that is verified
 __cluster_observes: ""  # the stage observe sets the kind of host that it needs

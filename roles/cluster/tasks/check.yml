@@ -3,6 +3,7 @@
   quorate.kubernetes.topology:
     installs: "{{ __cluster_installs }}"
     saves_keys: "{{ __cluster_saves_keys }}"
+    manifests: "{{ __cluster_manifests }}"
     expelled: "{{ __cluster_expelled }}"
     # The stage observe finds the addresses that the inventory lacks. Playbooks without it need them now.
     addresses: "{{ __cluster_addresses }}"

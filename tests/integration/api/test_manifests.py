@@ -203,6 +203,36 @@ stringData: {word: %s}
     cluster.kubectl("delete", "secret/token", "configmap/settings")
 
 
+def test_files_become_the_objects_that_kubectl_makes(cluster: harness.Cluster, tmp_path: Path) -> None:
+    (tmp_path / "a.yaml").write_text(
+        "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: read}\ndata:\n  start: 22:30\n  match: =\n  rule: '{{ $labels.pod }} 🔥'\n"
+        '  odd: "\\N\\L\\P\\_\\x7f\\0\\ufeff é"\n  no: |\n    last',
+        encoding="utf-16",
+    )
+    theirs = json.loads(cluster.kubectl("apply", f"--filename={tmp_path}", "--dry-run=server", "--output=json"))
+    created = cluster.run_playbook("manifests", files=[str(tmp_path)])
+    assert (created["changed"], cluster.get("configmap", "read")["data"]) == (True, theirs["data"]), created.get("msg")
+    cluster.kubectl("delete", "configmap", "read")
+
+
+def test_exported_object_is_applied_again(cluster: harness.Cluster) -> None:
+    cluster.kubectl("create", "configmap", "exported", "--from-literal=a=1")
+    exported = cluster.get("configmap", "exported", "--show-managed-fields")
+    cluster.kubectl("delete", "configmap", "exported")
+    assert actions(cluster.run_module("manifests", objects=[exported])) == {"ConfigMap": "created"}
+    assert actions(cluster.run_module("manifests", objects=[exported])) == {"ConfigMap": "unchanged"}
+    cluster.kubectl("delete", "configmap", "exported")
+
+
+def test_refusal_of_a_secret_does_not_quote_it(cluster: harness.Cluster) -> None:
+    secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "quoted"}, "stringData": ["sesame-open"]}
+    assert "sesame" not in cluster.run_playbook("manifests", objects=[secret])["output"]
+    # The API server quotes an invalid label, as a webhook may quote anything.
+    secret.update(stringData={"word": "sesame open"}, metadata={"name": "quoted", "labels": {"word": "sesame open"}})
+    message = cluster.run_module("manifests", objects=[secret])["msg"]
+    assert ("sesame" in message, 'Invalid value: "(secret)"' in message) == (False, True), message
+
+
 def test_long_wait_prints_its_progress(cluster: harness.Cluster) -> None:
     objects = [namespace("progress"), deployment("progress")]
     failed = cluster.run_playbook("manifests", objects=objects, wait=True, wait_timeout=16)

@@ -64,6 +64,8 @@ def test_only_the_approved_plan_is_applied(cluster, tmp_path):
     host.state["artifacts"][f"/opt/quorate/kubernetes/{version}/kubectl"] = "0"
     host.save()
     secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "login"}, "stringData": {"password": SECRET}}
+    (manifest := tmp_path / "app.yaml").write_text("{apiVersion: v1, kind: Namespace, metadata: {name: shop}}")
+    cluster.variables["addons_files"] = [str(manifest)]
     cluster.variables.update(masters_scheduler_flags={"v": 3}, node_labels={"rack": "a"}, addons_objects=[secret])
 
     files = {"cluster_plan_json": str(tmp_path / "plan/plan.json"), "cluster_plan_markdown": "plan.md"}
@@ -73,17 +75,23 @@ def test_only_the_approved_plan_is_applied(cluster, tmp_path):
         ("certificate", FLANNEL, "make", ["m1"]),
         ("component", "kube-scheduler", "restart", ["m1"]),
         ("node", "labels and taints", "set", ["m1"]),
+        ("object", "Namespace shop", "apply", []),
         ("object", "Secret login", "apply", []),
         ("program", f"kubernetes {version}", "install", ["m1"]),
     ]
     assert "label rack=a" in markdown
+    assert "app.yaml" in markdown
     assert SECRET not in text + markdown
 
     cluster.variables["masters_scheduler_flags"] = {"v": 4}
+    approved = manifest.read_text()
+    manifest.write_text(approved.replace("shop", "shop, labels: {a: b}"))
     refused = apply("refused")
     assert (refused.code, changing(refused), "m1" in refused.changed) == (2, set(), False), refused.output[-4000:]
     assert "kube-scheduler: restart" in refused.output.partition("no longer the approved one")[2]
+    assert '"object Namespace shop: apply" has other content' in refused.output.replace("\\", "")
 
+    manifest.write_text(approved)
     cluster.variables["masters_scheduler_flags"] = {"v": 3}
     assert {"artifacts", "certificates", "components", "manifests", "node"} <= changing(apply("applied").ok())
 
@@ -118,6 +126,15 @@ def test_job_that_lacks_a_worker(cluster, tmp_path):
     assert (refused.code, changing(refused), "looks like a slice" in refused.output) == (2, set(), True), refused.output[-4000:]
     run = job(own, tmp_path / "disabled", SITE, options="--check", disabled=["w0002"]).ok()
     assert "lacks the nodes w0002" in " ".join(run.output.split())
+
+
+def test_files_beside_the_inventory_are_sent_once(cluster, tmp_path):
+    own = cluster.copy(tmp_path / "cluster")
+    (own.folder / "app.yaml").write_text("{apiVersion: v1, kind: ConfigMap, metadata: {name: rules}, data: {a: '{{ $labels.pod }}'}}")
+    own.variables["addons_files"] = "../app.yaml"
+    sent = next(arguments for _host, _module, arguments in own.playbook("site").ok().calls if arguments.get("record") == "objects")
+    assert [thing["data"] for thing in json.loads(sent["documents"]) if thing["kind"] == "ConfigMap"] == [{"a": "{{ $labels.pod }}"}]
+    assert "manifests" not in {module for _host, module, _arguments in own.playbook("site").ok().calls}
 
 
 def with_unpreviewed_task(folder):

@@ -5,39 +5,46 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible.errors import AnsibleActionFail
 from ansible.template import trust_as_template
 
 from ansible_collections.quorate.kubernetes.plugins.action import manifests
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _object_record
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
+
+
+def namespace(name: str) -> str:
+    return f"{{apiVersion: v1, kind: Namespace, metadata: {{name: {name}}}}}"
 
 
 @pytest.mark.parametrize(
-    ("arguments", "objects"),
+    ("arguments", "names"),
     [
         pytest.param({}, [], id="no objects"),
-        pytest.param({"objects": [{"a": 1}], "text": "b: 2\n---\nc: 3\n"}, [{"a": 1}, {"b": 2}, {"c": 3}], id="both"),
-        pytest.param({"text": "a: 1\n---\n"}, [{"a": 1}, None], id="empty document"),
-        pytest.param({"text": '{"a": [true, null]}'}, [{"a": [True, None]}], id="json"),
-        pytest.param({"text": trust_as_template("a: 1")}, [{"a": 1}], id="tagged text of Ansible"),
-        pytest.param({"text": "a: 2026-01-02"}, [{"a": "2026-01-02"}], id="date as text"),
-        pytest.param({"text": "x: &x {a: 1}\ny: *x"}, [{"x": {"a": 1}, "y": {"a": 1}}], id="anchors"),
+        pytest.param({"objects": None, "text": None, "files": None, "relative_to": None}, [], id="null"),
+        pytest.param({"text": trust_as_template(namespace("a"))}, ["a"], id="tagged text of Ansible"),
+        pytest.param({"files": ["a.yml"], "text": namespace("text")}, ["text", "outer"], id="text and files"),
+        pytest.param({"files": "a.yml,sub"}, ["outer", "inner"], id="list of an INI file"),
+        pytest.param({"files": ["a.yml"], "relative_to": "sub"}, ["inner"], id="another directory"),
     ],
 )
-def test_objects_of(arguments: dict[str, Any], objects: list[Any]) -> None:
-    assert manifests.objects_of(arguments) == objects
+def test_objects_of(arguments: dict[str, Any], names: list[str], tmp_path) -> None:
+    (tmp_path / "sub").mkdir()
+    (tmp_path / "a.yml").write_text(namespace("outer"))
+    (tmp_path / "sub/a.yml").write_text(namespace("inner"))
+    assert [thing["metadata"]["name"] for thing in manifests.objects_of(arguments, directory=str(tmp_path))] == names
 
 
 @pytest.mark.parametrize(
     ("arguments", "problem"),
     [
-        pytest.param({"text": "a: [1"}, "The text is not valid YAML", id="no yaml"),
-        pytest.param({"text": "a: !!python/object/apply:os.system [ls]"}, "The text is not valid YAML", id="objects of Python"),
+        pytest.param({"text": "a: [1"}, "text, line 2: this is not valid YAML", id="no yaml"),
+        pytest.param({"text": "a: 1\n---\n" * 25}, r"(?s)text, line 1: .*line 39: .*And 5 more", id="many problems"),
         pytest.param({"objects": {"a": 1}}, "objects must be a list, but it is dict", id="no list"),
+        pytest.param({"text": {"a": 1}}, "text must be text, but it is dict", id="no text"),
     ],
 )
 def test_invalid_objects(arguments: dict[str, Any], problem: str) -> None:
-    with pytest.raises(AnsibleActionFail, match=problem):
+    with pytest.raises(_base.Refused, match=problem):
         manifests.objects_of(arguments)
 
 

@@ -16,6 +16,7 @@ import pytest
 import yaml
 
 import ansible_collections.quorate.kubernetes.plugins.action.topology as action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _empty_values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
@@ -691,3 +692,30 @@ def test_roles_get_what_is_meant(playbook: Playbook) -> None:
     assert run.topologies["m1"] == {"approved": "", "artifacts_lock_file": "", "etcd_quota_bytes": str(2**32), "node_sysctls": "{'a.b': 2}"}
     output = " ".join(run.output.split())
     assert ("node_zone asks for ansible_facts.zone" in output, "worker_batch. It has workers_batch." in output) == (True, True)
+
+
+def test_manifests_are_read_before_any_connection(playbook: Playbook, tmp_path: Path) -> None:
+    secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: login}\nstringData:\n  pin: 918273645\n"
+    (tmp_path / "app").mkdir()
+    (tmp_path / "app/broken.yaml").write_text("kind: A\n b: c\n")
+    (tmp_path / "app/secret.yaml").write_bytes(_ansible.vault("password").encrypt(secret))
+    (tmp_path / "password").write_text("password")
+    variables = {"addons_files": ["app", "gone"], "addons_text": "../manifests", "addons_objects": yaml.safe_load(secret)}
+    inventory = {**GOOD, "all": {"vars": variables}}
+    run = playbook.run(
+        inventory, "--limit=w1", "--vault-password-file=password", "-vvv", playbook="- import_playbook: quorate.kubernetes.site"
+    )
+    assert_refused(
+        run,
+        "addons_files: app/broken.yaml, line 2: this is not valid YAML",
+        'addons_files: app/secret.yaml, line 5: Secret "login": a value of its stringData is not text',
+        f"addons_files: gone: the control node has no {tmp_path}/gone",
+        "inventory: addons_text: this looks like a path",
+        r"all hosts: addons_objects is \(secret\), but a list is needed",
+    )
+    assert "918273645" not in run.output
+
+
+def test_playbook_that_applies_no_manifests_does_not_need_them(playbook: Playbook) -> None:
+    run = playbook.run({**GOOD, "all": {"vars": {"addons_files": ["gone"]}}}, playbook="- import_playbook: quorate.kubernetes.status")
+    assert (run.connected, "addons_files" in run.output) == (True, False), run.output

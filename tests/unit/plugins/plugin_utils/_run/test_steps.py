@@ -50,7 +50,7 @@ def settings_in(value):
 @pytest.mark.parametrize("step", [step for step in STEPS if step.settings], ids=lambda step: step.name)
 def test_step_that_is_skipped_without_its_settings_has_no_other_source_of_objects(step):
     """Otherwise a run would leave these objects out without a word."""
-    how_to_apply = {"server", "pki_directory", "pki_passphrase", "record", "wait", "wait_timeout"}
+    how_to_apply = {"server", "pki_directory", "pki_passphrase", "record", "relative_to", "wait", "wait_timeout"}
     read = set()
     for task in _expressions.tasks(f"{step.role}/tasks/{step.tasks}.yml"):
         assert set(task) == {"name", "quorate.kubernetes.manifests"}, "This test cannot tell what such a task does without settings."

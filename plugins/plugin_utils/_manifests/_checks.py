@@ -1,0 +1,94 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: finds what is wrong with an object, as far as that needs no API server."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _scalars
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import MIB, Path
+
+LARGEST_OBJECT = 3 * MIB
+"""An API server takes no larger request."""
+
+QUOTE = "Put it in quotes. YAML reads 1.0 as a number, and y, n, on and off as true or false"
+
+_SECRET_FIELDS = frozenset(("apiVersion", "kind", "metadata", "type", "immutable", "data", "stringData"))
+_METADATA = frozenset(
+    {"name", "generateName", "namespace", "labels", "annotations", "ownerReferences", "finalizers", "deletionGracePeriodSeconds"}
+    | set(_manifests_plan.SERVER_METADATA)
+)
+_SECRET_KEY = re.compile(r"[-._a-zA-Z0-9]+")
+
+Findings = Iterator[tuple[Path, str, str]]
+"""Where in the object, what is wrong, and the remedy."""
+
+
+def findings(thing: Any) -> Findings:
+    if not isinstance(thing, Mapping):
+        yield (), *_no_mapping(thing)
+        return
+    if thing.get("kind") == "Kustomization" and str(thing.get("apiVersion", "kustomize.config.")).startswith("kustomize.config."):
+        yield (), "a Kustomization is no object of a cluster", "Save the output of kubectl kustomize in a file, and name this file"
+        return
+    if problem := _manifests_plan.identity_problem(thing):
+        yield (), problem, "Each object needs apiVersion, kind and metadata.name as text. Check the indentation, and put numbers in quotes"
+        return
+    found = [*_metadata(thing["metadata"])]
+    if (thing["apiVersion"], thing["kind"]) == ("v1", "Secret"):
+        found += _secret(thing)
+    if len(json.dumps(thing, ensure_ascii=False, separators=(",", ":")).encode("utf-8", "replace")) > LARGEST_OBJECT:
+        found.append(((), f"it has more than {LARGEST_OBJECT // MIB} MiB, which no API server takes", "Split the object"))
+    for path, what, remedy in found:
+        yield path, f"{thing['kind']} {show(thing['metadata']['name'])}: {what}", remedy
+
+
+def _no_mapping(value: Any) -> tuple[str, str]:
+    if isinstance(value, list):
+        return "this is a list, not an object", "Separate objects with a line ---, or make them the items of a kind: List"
+    return "this is a single value, not an object", "Write a mapping with apiVersion, kind and metadata"
+
+
+def _is_text(value: Any) -> bool:
+    return value is None or isinstance(value, str)
+
+
+def _metadata(metadata: Mapping[str, Any]) -> Findings:
+    if not _is_text(metadata.get("namespace")):
+        yield ("metadata", "namespace"), "its namespace is not text", QUOTE
+    for field in ("labels", "annotations"):
+        if isinstance(entries := metadata.get(field), Mapping):
+            for key in (key for key, value in entries.items() if not _is_text(value)):
+                yield ("metadata", field, key), f"the value of {show(key)} in its {field} is not text", QUOTE
+        elif entries is not None:
+            yield ("metadata", field), f"its {field} are no mapping", "Write them as NAME: VALUE"
+
+
+def _secret(secret: Mapping[str, Any]) -> Findings:
+    """The API server would quote these values in its error, and a diff would show them. After a typing error, a key may be a value too."""
+    unknown: list[Path] = [(key,) for key in secret if key not in _SECRET_FIELDS]
+    unknown += [("metadata", key) for key in secret["metadata"] if key not in _METADATA]
+    for path in unknown:
+        yield (
+            path,
+            "it has a field that Secrets do not have",
+            "Check the spelling and the indentation. Values belong below data or stringData",
+        )
+    for field in ("data", "stringData"):
+        if not isinstance(entries := {} if secret.get(field) is None else secret[field], Mapping):
+            yield (field,), f"its {field} is no mapping", "Write it as NAME: VALUE"
+            continue
+        for key, value in entries.items():
+            if not _SECRET_KEY.fullmatch(key):
+                yield (field, key), f"a key of its {field} is not valid", "Use letters, digits, -, _ and ., and put a space after the colon"
+            elif not _is_text(value):
+                yield (field, key), f"a value of its {field} is not text", QUOTE
+            elif field == "data" and _scalars.from_base64(value or "") is None:
+                yield (field, key), "a value of its data is not base64", "Encode it, or put it below stringData"

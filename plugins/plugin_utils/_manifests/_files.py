@@ -1,0 +1,98 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: finds the files that C(kubectl apply -f) would read, and reads them."""
+
+from __future__ import annotations
+
+import glob
+import os
+import stat
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+from typing import Any
+
+from ansible.errors import AnsibleError
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import printable
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _documents
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import LARGEST_SOURCE, Reading, Source, Unreadable
+
+EXTENSIONS = (".json", ".yaml", ".yml")
+
+VAULT_GROWTH = 5
+"""An encrypted file is a little more than four times as large as its content."""
+
+
+def sources(entries: Iterable[str], *, directory: str, loader: Any, reading: Reading) -> Iterator[Source]:
+    """The files that some paths and patterns name. What cannot be read is added to the problems of the reading.
+
+    Args:
+        entries: files, directories and patterns.
+        directory: where relative paths begin. Messages and plans name a file without it, so they are the same in each checkout.
+        loader: the loader of Ansible, which has the passwords of the vault.
+        reading: gets the problems and warnings.
+    """
+    for entry in entries:
+        try:
+            names = [name for match in _matches(entry, directory) for name in _in_directory(match, directory)]
+        except Unreadable as error:
+            reading.refuse(printable(entry) or '""', error.what, error.remedy)
+            continue
+        if not names:
+            reading.warnings.append(f"{printable(entry)} has no file that ends with {', '.join(EXTENSIONS)}. Subdirectories are not read.")
+        for name in names:
+            try:
+                yield Source(printable(name), _content(os.path.join(directory, name), loader), is_file=True)
+            except Unreadable as error:
+                reading.refuse(printable(name), error.what, error.remedy)
+
+
+def _matches(entry: str, directory: str) -> list[str]:
+    if not entry.strip() or not entry.isprintable():
+        raise Unreadable("this is no path", "Name a file or a directory")
+    if entry.startswith(("http://", "https://")):
+        raise Unreadable("URLs are not read, because their content may change", "Download the file, and name its path")
+    name = os.path.expanduser(entry)
+    if os.path.lexists(path := os.path.join(directory, name)):
+        return [name]
+    if matches := glob.glob(name.replace("[^", "[!"), root_dir=directory, include_hidden=True):
+        return sorted(matches, key=lambda match: os.fsencode(match).split(b"/"))
+    raise Unreadable(f"the control node has no {os.path.normpath(path)}", f"Correct the path. A relative one begins at {directory}")
+
+
+def _in_directory(name: str, directory: str) -> list[str]:
+    """The manifests of a directory by their names, without those of subdirectories. A file that is named itself may have any extension."""
+    if not os.path.isdir(path := os.path.join(directory, name)):
+        return [name]
+    try:
+        children = sorted(os.listdir(path), key=os.fsencode)
+    except OSError as error:
+        raise _cannot_read(error) from None
+    return [os.path.join(name, child) for child in children if child.endswith(EXTENSIONS) and not os.path.isdir(os.path.join(path, child))]
+
+
+def _cannot_read(error: OSError) -> Unreadable:
+    return Unreadable(f"it cannot be read: {error.strerror}", "Check its permissions, and the target if it is a link")
+
+
+def _content(path: str, loader: Any) -> bytes:
+    try:
+        status = os.stat(path)
+        if not stat.S_ISREG(status.st_mode):
+            raise Unreadable("it is no regular file, so it could not be read twice", "Save the manifests in a file")
+        if status.st_size > LARGEST_SOURCE * VAULT_GROWTH:
+            raise _documents.too_large()
+        if not (content := Path(path).read_bytes()).startswith(b"$ANSIBLE_VAULT"):
+            return content
+        # Ansible would resolve .. before symbolic links.
+        decrypted = loader.get_real_file(os.path.realpath(path))
+        try:
+            return Path(decrypted).read_bytes()
+        finally:
+            loader.cleanup_tmp_file(decrypted)
+    except OSError as error:
+        raise _cannot_read(error) from None
+    except AnsibleError:
+        remedy = "Pass its password with --ask-vault-pass, --vault-password-file or --vault-id"
+        raise Unreadable("it is encrypted, and no vault password of this run opens it", remedy) from None

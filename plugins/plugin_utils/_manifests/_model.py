@@ -1,0 +1,69 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: what the reader of manifests takes and returns. No message has a value of a manifest, which may be a secret."""
+
+from __future__ import annotations
+
+import dataclasses
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
+
+MIB = 2**20
+
+LARGEST_SOURCE = 32 * MIB
+"""Bytes of a file or text. Large sets of CustomResourceDefinitions have a few MiB."""
+
+Path = tuple[str | int, ...]
+"""The keys and indexes that lead to a value."""
+
+
+class Unreadable(Exception):
+    """A part of a source cannot be read. C(line) is 0 if the code that raises it does not know it."""
+
+    def __init__(self, what: str, remedy: str, *, line: int = 0) -> None:
+        super().__init__(what)
+        self.what, self.remedy, self.line = what, remedy, line
+
+
+@dataclasses.dataclass(frozen=True)
+class Source:
+    """A file or a text with manifests. C(name) is for messages."""
+
+    name: str
+    content: bytes = dataclasses.field(repr=False)
+    is_file: bool = False
+
+    @classmethod
+    def of_text(cls, name: str, text: str) -> Source:
+        # The lookup file escapes bytes that are not UTF-8. In ansible-core 2.18, text.encode() returns a type that libyaml takes for a file.
+        return cls(name, str.encode(text, "utf-8", "surrogateescape"))
+
+
+@dataclasses.dataclass(frozen=True)
+class Document:
+    """One value of a source, with the line where it begins, and the lines of its outer keys and items if they are known."""
+
+    value: Any = dataclasses.field(repr=False)
+    line: int
+    lines: dict[Path, int] = dataclasses.field(default_factory=dict, repr=False)
+
+
+class Manifest(dict[str, Any]):
+    """An object that knows where it is from. C(file) is empty unless that is a file."""
+
+    place: str = ""
+    file: str = ""
+
+
+@dataclasses.dataclass
+class Reading:
+    """The objects of some sources. They are complete only if there are no problems."""
+
+    objects: list[Manifest] = dataclasses.field(default_factory=list, repr=False)
+    problems: list[Problem] = dataclasses.field(default_factory=list)
+    warnings: list[str] = dataclasses.field(default_factory=list)
+
+    def refuse(self, place: str, what: str, remedy: str) -> None:
+        self.problems.append(Problem(what=f"{place}: {what}", remedy=remedy))

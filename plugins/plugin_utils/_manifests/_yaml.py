@@ -1,0 +1,210 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: reads one document of YAML as Kubernetes does.
+
+PyYAML only parses. Its own way to build values differs from that of Kubernetes, and has no limits.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+from typing import Any
+
+import yaml
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._text_values import DEEPEST, MOST_ITEMS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _scalars
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import LARGEST_SOURCE, MIB, Document, Path, Unreadable
+
+# go-yaml is a translation of libyaml. Without libyaml, PyYAML is ten times as slow, and refuses some tabs.
+_Parser: Any = getattr(yaml, "CBaseLoader", yaml.BaseLoader)
+
+LEVELS_WITH_LINES = 5
+"""Enough for a label of an item of a List."""
+
+MOST_REPAIRS = 100
+"""Each makes the parser begin again."""
+
+_FORBIDDEN = re.compile("[^\t\n\r -~\x85\xa0-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
+_INVISIBLE = {
+    "\t": "Indent with spaces. This line or the one before it has a tab",
+    "\xa0": "Replace the no-break space (U+00A0) in this line or the one before it",
+}
+_COLON = "\U0010fffd"  # a character for private use
+_OPEN = object()
+
+
+def too_deep(*, line: int = 0) -> Unreadable:
+    return Unreadable(f"the document is nested more than {DEEPEST} levels deep", "Look for a mistake in its indentation", line=line)
+
+
+@dataclasses.dataclass
+class Aliases:
+    """What the aliases of a source have stood for so far. A few of them can stand for billions of items."""
+
+    items: int = 0
+    characters: int = 0
+
+    def add(self, value: Any, *, depth: int) -> None:
+        level = [value]
+        while level:
+            self.items += len(level)
+            self.characters += sum(len(one) for one in level if isinstance(one, str))
+            if self.items > MOST_ITEMS or self.characters > LARGEST_SOURCE:
+                what = f"the aliases stand for more than {MOST_ITEMS:,} items or {LARGEST_SOURCE // MIB} MiB"
+                raise Unreadable(what, "Look for aliases that repeat other aliases")
+            containers = [one for one in level if isinstance(one, (dict, list))]
+            if containers and (depth := depth + 1) > DEEPEST:
+                raise too_deep()
+            level = [item for one in containers for item in ([*one, *one.values()] if isinstance(one, dict) else one)]
+
+
+def document(text: str, *, line: int, aliases: Aliases) -> Document:
+    """The document in a text that begins at this line. Its value is None if it is empty."""
+    text = text.removeprefix("\ufeff")
+    if found := _FORBIDDEN.search(text):
+        raise Unreadable(
+            f"YAML does not allow the character U+{ord(found[0]):04X}",
+            "Remove it. If the file is UTF-16 or UTF-32, save it as UTF-8",
+            line=line + text.count("\n", 0, found.start()),
+        )
+    repairs, before = 0, dataclasses.replace(aliases)
+    while True:
+        try:
+            return _Builder(text, line=line, aliases=aliases, has_colons=repairs > 0).document()
+        except yaml.MarkedYAMLError as error:
+            repairs += 1
+            if repairs > MOST_REPAIRS or (repaired := _repaired(text, error)) == text:
+                raise _syntax_error(error, text=text, line=line) from None
+            text, aliases.items, aliases.characters = repaired, before.items, before.characters
+
+
+def _repaired(text: str, error: yaml.MarkedYAMLError) -> str:
+    """The text without one of the two things that only go-yaml allows: an escaped apostrophe, and the last colon of C([fd00::])."""
+    index = error.problem_mark.index if error.problem_mark else 0
+    if error.problem == "found unknown escape character" and text.startswith("\\'", index):
+        return text[:index] + text[index + 1 :]
+    if error.problem == "found unexpected ':'" and text.startswith(":", index):
+        return text[:index] + _COLON + text[index + 1 :]
+    return text
+
+
+def _syntax_error(error: yaml.MarkedYAMLError, *, text: str, line: int) -> Unreadable:
+    # The text of the error itself would quote the line.
+    problem = str(error.problem).partition(", but")[0]
+    at = error.problem_mark.line if error.problem_mark else 0
+    if error.context_mark and error.context_mark.line != at:
+        problem += f", {error.context} that begins in line {line + error.context_mark.line}"
+    if text.lstrip().startswith("{"):
+        return Unreadable(f"this is neither JSON nor YAML: {problem}", "Check the commas, quotes and brackets", line=line + at)
+    near = "\n".join(text.split("\n")[max(at - 1, 0) : at + 1])
+    remedy = next((remedy for character, remedy in _INVISIBLE.items() if character in near), "Check the indentation, quotes and brackets")
+    return Unreadable(f"this is not valid YAML: {problem}", remedy, line=line + at)
+
+
+class _Builder:
+    """Builds values from the events of the parser."""
+
+    def __init__(self, text: str, *, line: int, aliases: Aliases, has_colons: bool) -> None:
+        self._parser = _Parser(text.encode())
+        self._first_line = line
+        self._aliases = aliases
+        self._has_colons = has_colons
+        self._anchors: dict[str, list[Any]] = {}
+        self._lines: dict[Path, int] = {}
+        self._event: Any = None
+
+    def document(self) -> Document:
+        self._next()
+        if isinstance(self._next(), yaml.StreamEndEvent):
+            return Document(None, self._first_line)
+        self._next()
+        line = self._line()
+        try:
+            value = self._value(())
+            self._next()
+            self._expect_end()
+        except Unreadable as error:
+            error.line = error.line or self._line()
+            raise
+        return Document(value, line, self._lines)
+
+    def _expect_end(self) -> None:
+        """kubectl would drop the rest without a word."""
+        remedy = "Check the indentation, or put a line with --- before it. Lines have to end with LF or CRLF"
+        try:
+            if isinstance(self._next(), yaml.StreamEndEvent):
+                return
+            line = self._line()
+        except yaml.MarkedYAMLError as error:
+            line = self._first_line + (error.problem_mark.line if error.problem_mark else 0)
+        raise Unreadable("more follows after the end of the document", remedy, line=line)
+
+    def _next(self) -> Any:
+        self._event = self._parser.get_event()
+        return self._event
+
+    def _line(self) -> int:
+        return self._first_line + int(self._event.start_mark.line)
+
+    def _value(self, path: Path) -> Any:
+        if len(path) <= LEVELS_WITH_LINES:
+            self._lines.setdefault(path, self._line())
+        value = self._node(path)
+        return value if isinstance(value, str) else _scalars.in_json(value)
+
+    def _node(self, path: Path) -> Any:
+        event = self._event
+        kind = type(event)
+        if kind is yaml.AliasEvent:
+            return self._alias(depth=len(path))
+        # An anchor counts from its beginning, so one of the same name inside it wins.
+        cell = [_OPEN]
+        if event.anchor:
+            self._anchors[event.anchor] = cell
+        if kind is yaml.ScalarEvent:
+            text = event.value.replace(_COLON, ":") if self._has_colons else event.value
+            cell[0] = _scalars.tagged(text, event.tag) if event.tag else text if event.style else _scalars.plain(text)
+        elif len(path) >= DEEPEST:
+            raise too_deep()
+        else:
+            cell[0] = self._mapping(path) if kind is yaml.MappingStartEvent else self._sequence(path)
+        return cell[0]
+
+    def _alias(self, *, depth: int) -> Any:
+        if self._event.anchor not in self._anchors:
+            raise Unreadable("an alias has no anchor before it in its document", "If a text begins with *, put it in quotes")
+        if (value := self._anchors[self._event.anchor][0]) is _OPEN:
+            raise Unreadable("an alias is inside its own anchor", "Remove the alias")
+        self._aliases.add(value, depth=depth)
+        return value
+
+    def _sequence(self, path: Path) -> list[Any]:
+        items: list[Any] = []
+        while type(self._next()) is not yaml.SequenceEndEvent:
+            items.append(self._value((*path, len(items))))
+        return items
+
+    def _mapping(self, path: Path) -> dict[str, Any]:
+        """Of equal keys the last one wins. That also holds for those that a merge brings."""
+        mapping: dict[str, Any] = {}
+        while type(event := self._next()) is not yaml.MappingEndEvent:
+            key = _scalars.as_key(self._node((*path, "")))
+            if key == "<<" and type(event) is yaml.ScalarEvent and (event.implicit[0] or event.tag == f"{_scalars.STANDARD}merge"):
+                mapping.update(self._merged((*path, key)))
+                continue
+            if len(path) < LEVELS_WITH_LINES:
+                self._lines.update({(*path, key): self._line()})
+            self._next()
+            mapping[key] = self._value((*path, key))
+        return mapping
+
+    def _merged(self, path: Path) -> dict[str, Any]:
+        is_list = type(self._next()) is yaml.SequenceStartEvent
+        value = self._node(path)
+        parts = value if is_list else [value]
+        if not all(isinstance(part, dict) for part in parts):
+            raise Unreadable("the key << merges something else than mappings", "Give it a mapping, or a list of mappings in brackets")
+        return {key: item for part in reversed(parts) for key, item in part.items()}
