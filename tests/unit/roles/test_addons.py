@@ -35,6 +35,7 @@ def templar(*, masters: int = 3, **settings: Any) -> Templar:
             "network": NETWORK,
             "by_size": {"addons_coredns_replicas": 2},
             "pools": {},
+            "workers": ["w1"],
             "masters": [f"m{number}" for number in range(masters)],
             "images": {name: image.references(_version.NEWEST.packages[name]) for name, image in _version.IMAGES.items()},
         },
