@@ -126,6 +126,10 @@
           vars: {__cluster_stages: [preview_cluster]}
       rescue: *leave_out
 
+    # If a task with run_once fails, Ansible marks all other hosts as failed, also after a rescue.
+    - name: Keep the exit code for the archive
+      ansible.builtin.meta: clear_host_errors
+
 - name: Write the archive
   hosts: localhost:all
   strategy: ansible.builtin.linear

@@ -93,6 +93,18 @@ def test_archive_is_written_without_a_master(cluster, dead):
 
 
 @pytest.mark.long
+def test_refusal_for_all_hosts_is_named(tmp_path):
+    """An empty member cannot join under this limit. The task that finds this runs once, so Ansible drops the worker too."""
+    cluster = Cluster(tmp_path)
+    cluster.add_workers(1)
+    cluster.playbook("site").ok()
+    cluster.host("m3").empty()
+    cluster.variables["workers_kubelet_flags"] = {"v": 3}
+    _run, files = diagnose(cluster, "--limit=m3,w0001")
+    assert ("plan of m3: " in files["README.txt"], "all of m1, m2: outside" in files["README.txt"]) == (True, True), files["README.txt"]
+
+
+@pytest.mark.long
 def test_outdated_checkout_sends_hosts_only_questions(cluster):
     shutil.rmtree(cluster.inventory / "pki")
     run, files = diagnose(cluster, "--extra-vars=diagnose_hosts=w0001")
