@@ -20,6 +20,8 @@ from .samples import Samples
 FILES = 500
 # kubectl accepts these only because it drops them without a word: the rest of a document, or a value whose key comes again.
 STRICTER = re.compile("more follows after the end of the document|JSON cannot express|a key is null")
+# kubectl apply refuses these too, but it needs a server.
+ONLY_APPLY = re.compile("has no .*metadata.name|its files have no object")
 
 
 def kubectl(folder, *paths):
@@ -67,7 +69,7 @@ def test_files_have_the_objects_that_kubectl_reads(seed, tmp_path):
             is_right = bool(ours.problems)
         elif ours.problems:
             stricter += 1
-            is_right = all(STRICTER.search(problem.what) for problem in ours.problems)
+            is_right = all(STRICTER.search(problem.what) or ONLY_APPLY.search(problem.what) for problem in ours.problems)
         else:
             is_right = exactly(ours.objects) == exactly(theirs)
         if not is_right:
