@@ -43,8 +43,11 @@ ADVICE = "Known secrets and all that looks like one are taken out. It has names 
 class Diagnosis:
     """Each public method is a state of the module."""
 
-    def __init__(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, templar: Any, display: Callable[[str], None]) -> None:
+    def __init__(
+        self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, templar: Any, loader: Any, display: Callable[[str], None]
+    ) -> None:
         self._arguments, self._task_vars, self._templar, self._display = arguments, task_vars, templar, display
+        self._loader = loader
         self._topology = _cluster_topology.of(task_vars)
         self._plan = _run_plan.current()
 
@@ -154,6 +157,7 @@ class Diagnosis:
             for key in _authority.AuthorityStore(self._arguments["pki_directory"], self._arguments["pki_passphrase"]).encryption_keys():
                 yield from (key["secret"], base64.b64decode(key["secret"]).hex())
         specs, seen = _expressions.known().specs, {}
+        finder = _secrets.Variables(directory=self._topology["inventory_directory"], loader=self._loader)
         quoted = {*self._plan.diagnosis.read, *self._plan.cluster.lock}
         for host in self._topology["in_use"]:
             variables = self._variables(host)
@@ -165,7 +169,7 @@ class Diagnosis:
                     seen[id(value)] = value
                     with contextlib.suppress(_expressions.ExpressionError):
                         found = plain(value) if _expressions.is_plain(value) else evaluator.evaluate(value).value
-                        yield from _secrets.of_value(found, is_secret=is_secret)
+                        yield from finder.secrets(name, found, is_secret=is_secret)
 
 
 def _why_no_plan(memory: _memory.Memory) -> str:
@@ -214,4 +218,6 @@ class ActionModule(_base.LocalAction):
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        return STATES[arguments["state"]](Diagnosis(arguments, task_vars, templar=self._templar, display=self._display.display))
+        return STATES[arguments["state"]](
+            Diagnosis(arguments, task_vars, templar=self._templar, loader=self._loader, display=self._display.display)
+        )

@@ -7,14 +7,13 @@ from __future__ import annotations
 
 import base64
 import contextlib
-import functools
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-import yaml
-
 from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _redaction
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _inventory_check, _reader
 
 PUBLIC_KEYS = frozenset(
     {
@@ -35,8 +34,23 @@ PUBLIC_KEYS = frozenset(
 )
 """Keys in secret variables whose values also occur in harmless messages."""
 
-_DOCUMENT = re.compile(r"^---(?!\S)", re.MULTILINE)
-_SECRET_OBJECT = re.compile(r"""kind["']?\s*:\s*["']?Secret\b""")
+TEXTS, FILES = {names.text for names in _inventory_check.SETS}, {names.files for names in _inventory_check.SETS}
+
+
+class Variables:
+    """Finds the secrets in the values of variables, also in the manifests that they name. C(directory) is that of the inventory."""
+
+    def __init__(self, *, directory: str, loader: Any) -> None:
+        self._directory, self._loader = directory, loader
+        self._read: list[_reader.Given] = []
+
+    def secrets(self, name: str, value: Any, *, is_secret: bool) -> Iterator[str]:
+        if value and name in TEXTS | FILES:
+            text, files = ("", _text_values.as_list(value)) if name in FILES else (str(value), [])
+            given = _reader.Given(text=text, files=files, directory=self._directory)
+            value = [] if given in self._read else _reader.read(given, loader=self._loader).objects
+            self._read.append(given)
+        return of_value(value, is_secret=is_secret)
 
 
 def of_value(value: Any, *, is_secret: bool) -> Iterator[str]:
@@ -50,6 +64,9 @@ def of_value(value: Any, *, is_secret: bool) -> Iterator[str]:
 
 
 def _of_mapping(value: Mapping[Any, Any], *, is_secret: bool) -> Iterator[str]:
+    # It describes fields with the names of secrets.
+    if value.get("kind") == "CustomResourceDefinition":
+        return
     if value.get("kind") == "Secret":
         plain, data = ([*one.values()] if isinstance(one, Mapping) else [] for one in (value.get("stringData"), value.get("data")))
         yield from of_value([plain, data], is_secret=True)
@@ -67,23 +84,3 @@ def _of_text(text: str, *, is_secret: bool) -> Iterator[str]:
     yield from _redaction.logins(text)
     if is_secret and not re.fullmatch(r"\w+://[^\s/]+/?", text):
         yield from (text, text.removeprefix("Bearer ").removeprefix("Basic "))
-    else:
-        yield from (secret for part in _DOCUMENT.split(text) if _SECRET_OBJECT.search(part) for secret in _of_document(part))
-
-
-@functools.cache
-def _of_document(text: str) -> list[str]:
-    try:
-        document = yaml.load(text, _WithoutAliases)  # noqa: S506 - it makes only texts, lists and mappings
-    except (yaml.YAMLError, RecursionError):
-        return []
-    return [*of_value(document, is_secret=False)] if isinstance(document, Mapping) and document.get("kind") in ("Secret", "List") else []
-
-
-class _WithoutAliases(yaml.BaseLoader):
-    """Every scalar stays as it is written. Aliases of lists and mappings are empty, because a few of them can stand for millions of values."""
-
-    def compose_node(self, parent: Any, index: Any) -> Any:
-        is_alias = self.check_event(yaml.AliasEvent)
-        node = super().compose_node(parent, index)
-        return yaml.ScalarNode("", "") if is_alias and not isinstance(node, yaml.ScalarNode) else node

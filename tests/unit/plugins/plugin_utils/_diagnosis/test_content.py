@@ -70,9 +70,19 @@ def test_summary_of_a_large_cluster_is_short():
         ({"oidc-client-secret": "hunter2", "token-auth-file": "harmless"}, False),
         ("https://anna:hunter2@harmless/mirror", False),
         ([{"kind": "Secret", "metadata": {"name": "harmless"}, "data": {"a": "aHVudGVyMg==", "b": "!"}}], False),
-        ("kind: ConfigMap\ndata: {a: harmless}\n---\nkind: Secret\nstringData: {type: hunter2}\n---\nkind: Secret\n: [", False),
     ],
-    ids=range(9),
+    ids=range(8),
 )
 def test_secrets_of_a_variable(value, is_secret):
     assert Redactor(_secrets.of_value(value, is_secret=is_secret)).text("hunter2 harmless") == "(secret) harmless"
+
+
+@pytest.mark.parametrize("name", ["addons_text", "addons_cloud_files"])
+def test_secrets_of_manifests(name, tmp_path):
+    text = "".join(
+        f"---\napiVersion: v1\nkind: {kind}\nmetadata: {{name: a}}\n{data}\n"
+        for kind, data in (("ConfigMap", "data: {a: harmless}"), ("Secret", "stringData: {type: hunter2}"))
+    )
+    (tmp_path / "a.yml").write_text(text)
+    found = _secrets.Variables(directory=str(tmp_path), loader=None).secrets(name, text if "text" in name else "a.yml", is_secret=False)
+    assert Redactor(found).text("hunter2 harmless") == "(secret) harmless"
