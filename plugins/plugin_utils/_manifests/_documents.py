@@ -29,7 +29,7 @@ def too_large() -> Unreadable:
     return Unreadable(f"it has more than {LARGEST_SOURCE // MIB} MiB", "Split it into several files")
 
 
-def documents(content: bytes) -> Iterator[Found]:
+def documents(content: bytes, *, is_file: bool) -> Iterator[Found]:
     """Each document that is not empty, or why it cannot be read."""
     if len(content) > LARGEST_SOURCE:
         yield too_large()
@@ -40,7 +40,7 @@ def documents(content: bytes) -> Iterator[Found]:
         text, damaged_line = content.decode(encoding), 0
     except UnicodeDecodeError as error:
         text, damaged_line = content.decode(encoding, "replace"), content[: error.start].decode(encoding).count("\n") + 1
-    for found in _of_text(text):
+    for found in _of_text(text, is_file=is_file):
         # In a comment such bytes do no harm. In a value, kubectl would replace them without a word.
         if damaged_line and isinstance(found, Document) and "\ufffd" in json.dumps(found.value, ensure_ascii=False):
             yield Unreadable(f"this is not {encoding}", "Save the file as UTF-8", line=max(damaged_line, found.line))
@@ -48,9 +48,9 @@ def documents(content: bytes) -> Iterator[Found]:
             yield found
 
 
-def _of_text(text: str) -> Iterator[Found]:
+def _of_text(text: str, *, is_file: bool) -> Iterator[Found]:
     start = (yield from _of_json(text)) if _JSON_START.match(text) else 0
-    yield from _of_yaml(text[start:], line=text.count("\n", 0, start) + 1)
+    yield from _of_yaml(text[start:], line=text.count("\n", 0, start) + 1, is_file=is_file)
 
 
 def _end(pattern: re.Pattern[str], text: str, start: int) -> int:
@@ -95,7 +95,7 @@ def _of_json(text: str) -> Generator[Found, None, int]:
     return len(text)
 
 
-def _of_yaml(text: str, *, line: int) -> Iterator[Found]:
+def _of_yaml(text: str, *, line: int, is_file: bool) -> Iterator[Found]:
     """Documents are split by lines, before any YAML is parsed. The last line always gets an end, which the lookup file removes."""
     text = text.replace("\r\n", "\n").removesuffix("\n") + "\n"
     aliases, start = _yaml.Aliases(), 0
@@ -108,7 +108,9 @@ def _of_yaml(text: str, *, line: int) -> Iterator[Found]:
             yield _yaml.document(text[start:end], line=line, aliases=aliases)
         except Unreadable as error:
             yield error
+        # YAML lets a document begin in the line of its separator. Only kubectl does not, and variables have always been read by YAML.
+        following = following if is_valid or is_file else end
         line += text.count("\n", start, following)
         start = following
-        if not is_valid:
+        if is_file and not is_valid:
             yield Unreadable("only a comment may follow --- in its line", "Move the rest to the next line, or indent it", line=line - 1)

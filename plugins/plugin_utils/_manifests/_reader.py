@@ -84,7 +84,7 @@ def _place(source: Source, line: int) -> str:
 
 
 def _add_source(reading: Reading, source: Source) -> None:
-    for found in _documents.documents(source.content):
+    for found in _documents.documents(source.content, is_file=source.is_file):
         if isinstance(found, Unreadable):
             reading.refuse(_place(source, found.line), found.what, found.remedy)
         else:

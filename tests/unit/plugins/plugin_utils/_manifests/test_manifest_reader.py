@@ -99,7 +99,6 @@ BOMB = "[&a0 [x, x, x, x, x, x, x, x, x, x], " + ", ".join(f"&a{n + 1} [{f'*a{n}
         pytest.param(thing("!vault |\n  $ANSIBLE_VAULT"), "line 4: a value has the tag !vault", id="encrypted value"),
         pytest.param(thing("Gr\udcfc\udcdfe"), "line 4: this is not UTF-8", id="Latin-1"),
         pytest.param(thing("a\x1b"), "line 4: YAML does not allow the character U+001B", id="control character"),
-        pytest.param(thing() + "--- " + as_json("b"), "line 5: only a comment may follow ---", id="text after a separator"),
         pytest.param(thing() + "...\n" + thing(name="b"), "line 6: more follows after the end", id="no separator"),
         pytest.param(f"{as_json()}\n{as_json('b')}\n{{\n,}}", "line 4: this is not valid JSON", id="broken stream"),
         pytest.param(f"[{as_json()}]", "line 1: this is a list", id="array"),
@@ -126,6 +125,14 @@ def test_mistakes(text, problem):
 @pytest.mark.parametrize(("text", "cause"), [("a:\n\tb: c", "tab"), ("a:\xa0b\nc: d", "no-break space"), ('{"a": 1 "b": 2}', "commas")])
 def test_remedy_names_what_is_hard_to_see(text, cause):
     assert cause in read(text).problems[0].remedy
+
+
+def test_only_text_may_have_a_document_in_the_line_of_its_separator(tmp_path):
+    text = f"--- {as_json('a')}\n---\n{thing(name='b')}--- {as_json('c')}\n"
+    assert [one.place for one in read(text).objects] == ["text, line 1", "text, line 3", "text, line 7"]
+    (tmp_path / "a.yaml").write_text(thing() + "--- " + as_json("b"))
+    [found] = problems(_reader.read(_reader.Given(files=["a.yaml"], directory=str(tmp_path))))
+    assert "line 5: only a comment may follow ---" in found
 
 
 def test_mistakes_of_all_documents_are_listed():
