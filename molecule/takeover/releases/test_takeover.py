@@ -63,7 +63,7 @@ class Built:
 
     def run(self, playbook: str, *arguments: str, inventory: Path) -> Run:
         """Run a playbook of this checkout. The user keeps the name that the first release had for a variable."""
-        variables = json.dumps({"etcd_snapshot_spread": DELAY, "cluster_remote": self.remote})
+        variables = json.dumps({"etcd_snapshot_spread": DELAY, "cluster_remote": self.remote or "none"})
         return run_playbook(playbook, f"--extra-vars={variables}", *arguments, inventory=inventory)
 
 
