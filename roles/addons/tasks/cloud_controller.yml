@@ -6,7 +6,7 @@
     pki_passphrase: "{{ addons_pki_passphrase }}"
     objects: "{{ addons_cloud_objects | quorate.kubernetes.as_list }}"
     text: "{{ addons_cloud_text }}"
-    files: "{{ addons_cloud_files }}"
+    files: "{{ addons_cloud_files | quorate.kubernetes.as_list }}"
     relative_to: "{{ inventory_dir | default(none) }}"
     wait: "{{ not cluster_topology.network.is_own or __addons_expects_network }}"
     wait_timeout: "{{ addons_ready_timeout }}"

@@ -7,6 +7,6 @@
     pki_passphrase: "{{ addons_pki_passphrase }}"
     objects: "{{ addons_network_objects | quorate.kubernetes.as_list }}"
     text: "{{ addons_network_text }}"
-    files: "{{ addons_network_files }}"
+    files: "{{ addons_network_files | quorate.kubernetes.as_list }}"
     relative_to: "{{ inventory_dir | default(none) }}"
     record: network

@@ -6,6 +6,6 @@
     pki_passphrase: "{{ addons_pki_passphrase }}"
     objects: "{{ addons_objects | quorate.kubernetes.as_list }}"
     text: "{{ addons_text }}"
-    files: "{{ addons_files }}"
+    files: "{{ addons_files | quorate.kubernetes.as_list }}"
     relative_to: "{{ inventory_dir | default(none) }}"
     record: objects
