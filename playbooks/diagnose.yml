@@ -25,8 +25,7 @@
         name: quorate.kubernetes.status
         tasks_from: observe
       vars: {status_directory: "", status_wait: 0}
-      # The archive lists the failure.
-      ignore_errors: true
+      ignore_errors: true  # noqa: ignore-errors - the archive lists the failure
 
     - name: Choose the hosts in trouble
       ansible.builtin.import_role:

@@ -30,8 +30,8 @@ breaking_changes:
   - masters - run ``site`` once before you change ``masters_encrypted_resources``, so that all API servers can read encrypted values of all resources.
   - etcd - the peer port accepts only members. Run ``site`` once without ``--limit``, so that all members get their new certificate before one restarts.
   - >-
-    addons - manifests in text and templates are read as kubectl reads them. ``22:30`` stays text, ``y`` and ``n`` are true and false, and a block at the end keeps
-    its line end. Look at ``site --check --diff`` first.
+    addons - manifests in text and templates are read as kubectl reads them. ``22:30`` stays text, ``y`` and ``n`` are true and false, and a block at the end
+    keeps its line end. Look at ``site --check --diff`` first.
   - pki - ``pki_passphrase`` needs at least 16 characters.
   - artifacts - a download needs a digest in the collection or in the lock file, unless ``artifacts_accept_unpinned`` names its package.
   - pki - a folder ``pki`` of another cluster, or from before a rotation, is refused. To lift the denial of an expelled host, set its end to now.

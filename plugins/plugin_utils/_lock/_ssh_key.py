@@ -17,9 +17,11 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleError
-from cryptography.hazmat.primitives import serialization
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+
+with contextlib.suppress(ImportError):  # _x509.py reports it.
+    from cryptography.hazmat.primitives import serialization
 
 SOCKET = "SSH_AUTH_SOCK"
 KEY_SECONDS = 60

@@ -9,17 +9,19 @@ rclone ignores an option that it does not know. A misspelt endpoint would send t
 from __future__ import annotations
 
 import base64
+import contextlib
 import dataclasses
 import os
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
-
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import closest
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import scalar
+
+with contextlib.suppress(ImportError):  # _x509.py reports it.
+    from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 
 PATH, SETTINGS = "cluster_remote", "cluster_remote_settings"
 KNOWN_HOSTS = "known_hosts_file"

@@ -1,8 +1,7 @@
 ---
 # These tasks work once for all hosts, so no rescue section could catch their errors.
 - name: Prepare the comparisons
-  # The archive lists the failure.
-  ignore_errors: true
+  ignore_errors: true  # noqa: ignore-errors - the archive lists the failure
   block:
     - name: Decide what follows from the observations
       quorate.kubernetes.run_plan:
