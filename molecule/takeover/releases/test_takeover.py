@@ -39,6 +39,8 @@ RELEASES: Mapping[str, Mapping[str, Any]] = {
 }
 # Later releases have the lock of the cluster, its history, and the remote.
 WITHOUT_REMOTE = ("94307ed6", "679dc41d")
+# The takeover brings a newer runc, and leaves the pod of CoreDNS running.
+WITH_OUTDATED_PODS = ("679dc41d",)
 
 
 @dataclass(frozen=True)
@@ -46,6 +48,7 @@ class Built:
     """A cluster that a release has built. Its backup has the Secret `before`, but not the Secret `after`.
 
     Attributes:
+        commit: that of the release.
         release: the release, with its own copy of the inventory.
         variables: the option with which the release runs its playbooks.
         api: a client with the kubeconfig that the release wrote.
@@ -54,6 +57,7 @@ class Built:
         sent: the files that the release has sent there, with their content.
     """
 
+    commit: str
     release: releases.Release
     variables: str
     api: Api
@@ -72,9 +76,13 @@ def create_secret(api: Api, name: str) -> None:
     assert response.status == 201, response.text
 
 
-def assert_healthy(built: Built, inventory: Path) -> None:
+def status(built: Built, inventory: Path) -> tuple[Run, dict[str, Any]]:
     run = assert_ok(built.run("status", "--extra-vars=status_wait=120", inventory=inventory))
-    report = json.loads((inventory / "status/status.json").read_text(encoding="utf-8"))
+    return run, json.loads((inventory / "status/status.json").read_text(encoding="utf-8"))
+
+
+def assert_healthy(built: Built, inventory: Path) -> None:
+    run, report = status(built, inventory)
     assert (report["state"], report["findings"]) == ("healthy", []), run.last_lines
 
 
@@ -107,7 +115,7 @@ def built(request: pytest.FixtureRequest, inventory: Path, tmp_path_factory: pyt
         assert_ok(release.run_playbook("rotate_keys", variables, "--extra-vars=rotate_only=encryption"))
     release.hand_over(inventory)
     sent = {path: path.read_bytes() for path in Path(remote).glob("*/*")} if remote else {}
-    return Built(release, variables, api, snapshot.name, remote, sent)
+    return Built(request.param, release, variables, api, snapshot.name, remote, sent)
 
 
 @pytest.fixture
@@ -142,6 +150,16 @@ def test_site_keeps_the_cluster_and_its_data(built: Built, inventory: Path, etcd
     assert dns_ports(built.api) == {1053}, "the policies of its users may name this port"
     assert "etcd_snapshot_spread is deprecated" in run.flat_output
     assert run_command(hosts["e2"], "systemctl show --value --property=RandomizedDelayUSec etcd-snapshot.timer").strip() == "1min 17s"
+
+
+def test_pods_with_the_former_runc_are_named_until_a_drain(built: Built, inventory: Path) -> None:
+    if built.commit not in WITH_OUTDATED_PODS:
+        pytest.skip("no pod of this release keeps another runc")
+    run, report = status(built, inventory)
+    assert [(one["check"], one["command"].split()[-1]) for one in report["findings"]] == [("outdated_pods", "workers_drain=true")], (
+        run.last_lines
+    )
+    assert_ok(built.run("site", "--extra-vars=workers_drain=true", inventory=inventory))
 
 
 def test_status_is_healthy_after_one_run(built: Built, inventory: Path, hosts: Mapping[str, Host]) -> None:
