@@ -46,6 +46,7 @@ class ArtifactsOnHost:
         for link in links:
             _files.make_directory_of(link.path)
             _files.make_link(link.path, link.target)
+        _observe.add_contents({path: file["sha256"] for path, file in self._files.items()})
         # Write the record last, so that it never names a file that was not installed.
         _observe.add_to_record(self.modes)
         return bool(files or links)

@@ -13,6 +13,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _f
 RECORD = _files.STATE_DIRECTORY + "/artifacts.json"
 # A cache of its own: processes that save the cache of the configuration files could overwrite these digests, which are slow to compute.
 DIGESTS = _files.STATE_DIRECTORY + "/artifact_digests.json"
+# The digest with which each file was installed. Hosts that earlier versions have built lack it until they get a program.
+CONTENTS = _files.STATE_DIRECTORY + "/artifact_contents.json"
 LINK = "link"
 # Prefix of the names of bundles on the host. The rest of the name identifies the content.
 BUNDLE = "quorate-artifacts-"
@@ -32,14 +34,31 @@ def observe_artifacts() -> dict[str, str]:
 
 def record() -> dict[str, str]:
     """Mode of every installed artifact, by path; C(link) for symbolic links."""
-    known = _files.read_json(RECORD)
-    return known if isinstance(known, dict) else {}
+    return _read(RECORD)
 
 
 def add_to_record(entries: Mapping[str, str]) -> None:
-    known = record()
-    if any(known.get(path) != mode for path, mode in entries.items()):
-        _files.write_json(RECORD, {**known, **entries})
+    _add(RECORD, entries)
+
+
+def add_contents(digests: Mapping[str, str]) -> None:
+    _add(CONTENTS, digests)
+
+
+def was_installed_with(path: str, digest: str) -> bool:
+    """Whether the collection has installed this content at a path, whatever is there now."""
+    return _read(CONTENTS).get(path) == digest
+
+
+def _read(file: str) -> dict[str, str]:
+    known = _files.read_json(file)
+    return known if isinstance(known, dict) else {}
+
+
+def _add(file: str, entries: Mapping[str, str]) -> None:
+    known = _read(file)
+    if any(known.get(path) != value for path, value in entries.items()):
+        _files.write_json(file, {**known, **entries})
 
 
 def states(modes: Mapping[str, str], digests: _files.Digests) -> dict[str, str]:

@@ -47,7 +47,9 @@ def of_runtime(versions: Mapping[str, str]) -> Iterator[tuple[str, str]]:
         # A pod may end at any time.
         with contextlib.suppress(OSError, _host.HostError):
             reasons = [_other_version(path, versions) for path in (shim, _oci_runtime(pid, installed)) if path in installed]
-            if not any(reasons) and _processes.is_replaced(pid, digests):
+            # A shim is right if only its file was altered.
+            is_replaced = not any(reasons) and _processes.is_replaced(pid, digests)
+            if is_replaced and not _artifacts_observe.was_installed_with(shim, digests.of(f"/proc/{pid}/exe")):
                 reasons = [f"use a {os.path.basename(shim)} that was replaced since"]
             yield from ((reason, _pod(pid)) for reason in reasons if reason)
 

@@ -264,13 +264,18 @@ def _flag(argument: str) -> str:
 
 
 def program_digest(pid: int) -> str:
-    """The digest of the program that a process runs, if the collection has installed a file at its path."""
+    """The digest of the program that a process runs, if the collection has installed a file at its path.
+
+    It is empty if only the file was altered. A run installs that again, and the process needs no restart.
+    """
     path = _processes.program(pid)
     if path not in _artifacts_observe.record():
         return ""
     digests, running = _files.Digests(_artifacts_observe.DIGESTS).load(), f"/proc/{pid}/exe"
     with contextlib.suppress(OSError):
-        found = digests.of(path if os.path.exists(path) and os.path.samefile(running, path) else running)
+        is_in_place = os.path.exists(path) and os.path.samefile(running, path)
+        found = digests.of(path if is_in_place else running)
+        is_altered = not is_in_place and _artifacts_observe.was_installed_with(path, found) and _processes.is_replaced(pid, digests)
         digests.save()
-        return found
+        return "" if is_altered else found
     return ""

@@ -29,6 +29,7 @@ RECORDS = (
     "records.json",
     "records.json.new",
     "artifacts.json",
+    "artifact_contents.json",
     "artifact_digests.json",
     "certificates.json",
     "digests.json",

@@ -70,6 +70,7 @@ class Host:
 def host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Host:
     """A host on which the current user is treated as root."""
     monkeypatch.setattr(_observe, "RECORD", str(tmp_path / "state/artifacts.json"))
+    monkeypatch.setattr(_observe, "CONTENTS", str(tmp_path / "state/artifact_contents.json"))
     monkeypatch.setattr(_observe, "DIGESTS", str(tmp_path / "state/digests.json"))
     monkeypatch.setattr(_users, "user_name", lambda _number: "root")
     monkeypatch.setattr(_users, "user_id", lambda _name: os.getuid())

@@ -19,6 +19,7 @@ pytestmark = pytest.mark.skipif(os.getuid() != 0, reason="the files belong to ro
 @pytest.fixture
 def install(tmp_path, monkeypatch):
     monkeypatch.setattr(_observe, "RECORD", str(tmp_path / "record.json"))
+    monkeypatch.setattr(_observe, "CONTENTS", str(tmp_path / "contents.json"))
     with tarfile.open(tmp_path / "programs.tgz", "w:gz") as archive:
         for name in ("bin/a", "./b"):
             entry = tarfile.TarInfo(name)

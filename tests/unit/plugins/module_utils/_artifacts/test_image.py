@@ -66,6 +66,7 @@ def test_any_altered_part_is_refused(web, tmp_path, part):
 
 def test_machine_of_a_pool_extracts_it_too(web, tmp_path, monkeypatch):
     monkeypatch.setattr(_observe, "add_to_record", lambda _modes: None)
+    monkeypatch.setattr(_observe, "add_contents", lambda _digests: None)
     content, path = _platform.describe()["architecture"].encode(), tmp_path / "engine/1.0.0/netpol"
     file = {"path": str(path), "sha256": sha256(content), "mode": "0755", "size": 5, "url": web.url + TAG, "member": "bin/netpol"}
     options = {"files": [file], "symlinks": [], "destination": str(tmp_path), "bundle": None}

@@ -239,6 +239,17 @@ def test_program_that_was_replaced_counts_only_with_other_content(start, tmp_pat
     assert bool(_model.deviations(found, {"artifacts": {program: _files.sha256_of(shutil.which(by))}})) is is_other
 
 
+@pytest.mark.parametrize(("installed", "is_other"), [("sh", False), ("true", True)], ids=["file was altered", "file was installed"])
+def test_process_needs_no_restart_if_only_its_file_was_altered(start, tmp_path, monkeypatch, installed, is_other):
+    monkeypatch.setattr(_artifacts_observe, "CONTENTS", str(tmp_path / "contents.json"))
+    pid, program = start("kubelet"), str(tmp_path / "kubelet")
+    _artifacts_observe.add_contents({program: _files.sha256_of(shutil.which(installed))})
+    os.unlink(program)
+    shutil.copy(shutil.which("true"), program)
+    found = {"unit": {"program": program}, "program_digest": _overrides.program_digest(pid)}
+    assert bool(_model.deviations(found, {"artifacts": {program: _files.sha256_of(program)}})) is is_other
+
+
 @pytest.mark.parametrize(
     ("written", "running", "expected"),
     [
