@@ -37,6 +37,7 @@ RECORDS = (
     "metrics",
     "objects.json",
     "reboot",
+    "released-addresses.json",
 )
 INTERFACES = "/sys/class/net"
 SETTINGS = "/etc/"

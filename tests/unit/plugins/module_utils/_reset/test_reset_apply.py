@@ -317,7 +317,7 @@ def test_only_locks_of_the_collection_are_removed(tmp_path: Path, monkeypatch: p
 def test_reset_removes_all_records_of_the_collection() -> None:
     utils = Path(_host.__file__).parents[1]
     written = {
-        name for file in utils.rglob("*.py") for name in re.findall(r'STATE_DIRECTORY \+ "/([\w.]+)"', file.read_text(encoding="utf-8"))
+        name for file in utils.rglob("*.py") for name in re.findall(r'STATE_DIRECTORY \+ "/([\w.-]+)"', file.read_text(encoding="utf-8"))
     }
     assert "objects.json" in written
     assert written <= set(_reset_observe.RECORDS)
