@@ -4,16 +4,16 @@
 - docs/reference/variables.md and versions.md: the whole page.
 - docs/reference/ports.md and files.md: the tables of ports, metrics and units, from the component table.
 - docs/reference/modules.md: the tables of modules, from their documentation.
-- docs/howto/large-clusters.md: the table of settings by size.
-- docs/howto/health.md: the table of the checks of the playbook status.
-- docs/security.md: the table of CIS checks, from tests/cluster/cis.py.
+- docs/reference/sizes.md: the table of settings by size.
+- roles/status/README.md: the table of the checks of the playbook status.
+- docs/reference/cis.md: the table of CIS checks, from tests/cluster/cis.py.
 """
 
 from __future__ import annotations
 
 import ast
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -28,10 +28,9 @@ HEADING = "## Variables"
 TABLE = "| variable | type | default | meaning |"
 NONE = "None: the role takes what other roles define."
 MAIN = "main"
-CHECKS = "| check | what it asks for | result |"
+CHECKS = "| Check | Requirement | Result |"
 ROOT = Path(__file__).resolve().parents[2]
 REFERENCE = ROOT / "docs/reference"
-SECURITY = ROOT / "docs/security.md"
 
 
 def markdown(value: str | Sequence[str] | None) -> str:
@@ -94,9 +93,8 @@ def with_checks(text: str) -> str:
     """Update the table of CIS checks, and their numbers in the text."""
     passing = sum(check.deviation is None for check in cis.CHECKS)
     text = re.sub(r"Of \d+ checks \d+ pass", f"Of {len(cis.CHECKS)} checks {passing} pass", text)
-    before, _heading, after = text.partition(CHECKS)
     rows = [f"| {check.number} | {check.title} | {check.deviation.reason if check.deviation else 'pass'} |" for check in cis.CHECKS]
-    return before + "\n".join([CHECKS, "| --- | --- | --- |", *rows]) + "\n\n" + after.partition("\n\n")[2]
+    return with_table(text, CHECKS, rows)
 
 
 # --- docs/reference ----------------------------------------------------------------------------------------------------
@@ -168,7 +166,6 @@ def with_units(text: str) -> str:
 
 
 SIZES = "| Variable | Key | By the number of nodes | Source |"
-LARGE = ROOT / "docs/howto/large-clusters.md"
 
 
 def with_sizes(text: str) -> str:
@@ -210,7 +207,6 @@ def with_modules(text: str, modules: Iterable[Mapping[str, Any]]) -> str:
 
 
 STATUS_CHECKS = "| Check | Question | Remedy |"
-HEALTH = ROOT / "docs/howto/health.md"
 
 
 def with_status_checks(text: str) -> str:
@@ -269,17 +265,20 @@ def generated() -> dict[Path, str]:
     """The content of all generated pages, by path."""
     roles = sorted(path.parent.parent for path in (ROOT / "roles").glob("*/meta/argument_specs.yml"))
     modules = [document(path, "DOCUMENTATION") for path in sorted(ROOT.glob("plugins/modules/[a-z]*.py"))]
-    return {
+    pages = {
         **{role / "README.md": rendered(role) for role in roles},
-        HEALTH: with_status_checks(HEALTH.read_text(encoding="utf-8")),
         REFERENCE / "variables.md": all_variables(roles),
         REFERENCE / "versions.md": versions(),
-        REFERENCE / "ports.md": with_ports((REFERENCE / "ports.md").read_text(encoding="utf-8")),
-        REFERENCE / "files.md": with_units((REFERENCE / "files.md").read_text(encoding="utf-8")),
-        REFERENCE / "modules.md": with_modules((REFERENCE / "modules.md").read_text(encoding="utf-8"), modules),
-        LARGE: with_sizes(LARGE.read_text(encoding="utf-8")),
-        SECURITY: with_checks(SECURITY.read_text(encoding="utf-8")),
     }
+    tables: dict[Path, Callable[[str], str]] = {
+        REFERENCE / "ports.md": with_ports,
+        REFERENCE / "files.md": with_units,
+        REFERENCE / "modules.md": lambda text: with_modules(text, modules),
+        REFERENCE / "sizes.md": with_sizes,
+        REFERENCE / "cis.md": with_checks,
+        ROOT / "docs/howto/health.md": with_status_checks,
+    }
+    return {**pages, **{path: update(pages.get(path) or path.read_text(encoding="utf-8")) for path, update in tables.items()}}
 
 
 def main() -> None:

@@ -1,4 +1,4 @@
-"""The automated checks of the CIS Kubernetes Benchmark. docs/security.md lists them."""
+"""The automated checks of the CIS Kubernetes Benchmark. docs/reference/cis.md lists them."""
 
 from __future__ import annotations
 

@@ -46,7 +46,7 @@ ROWS = (
         "cluster_events_store",
         "",
         {100: "shared", 600: "separate"},
-        "guide of Kubernetes for large clusters; [which clusters](events-etcd.md)",
+        "guide of Kubernetes for large clusters",
     ),
     Row("node_sysctls", "net.ipv4.neigh.default.gc_thresh1", {200: 80000}, "flannel has an entry for each node"),
     Row("node_sysctls", "net.ipv4.neigh.default.gc_thresh2", {200: 90000}, "likewise"),

@@ -109,7 +109,7 @@ def test_checks_are_complete_and_in_order() -> None:
 
 def test_kube_bench_configuration_names_existing_files() -> None:
     """The security page contains a configuration for kube-bench."""
-    block = re.search(r"```yaml\n(master:.*?)```", pages.SECURITY.read_text(encoding="utf-8"), re.S)
+    block = re.search(r"```yaml\n(.*?)```", (pages.REFERENCE / "cis.md").read_text(encoding="utf-8"), re.S)
     assert block
     paths = {
         path
