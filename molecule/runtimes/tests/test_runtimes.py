@@ -114,6 +114,13 @@ def test_next_run_changes_nothing(settings: str, inventory: Path) -> None:
 
 
 @pytest.mark.usefixtures("changed")
+def test_status_has_no_finding_for_any_runtime(settings: str, inventory: Path) -> None:
+    assert_ok(run_playbook("status", settings, "--extra-vars=status_wait=120", inventory=inventory))
+    findings = json.loads((inventory / "status/status.json").read_text(encoding="utf-8"))["findings"]
+    assert [one["what"] for one in findings if any(node in one["what"] for node in RUNTIMES)] == []
+
+
+@pytest.mark.usefixtures("changed")
 def test_pods_of_all_runtimes_reach_each_other(workload: Workload) -> None:
     assert workload.connection_problems() == []
 
