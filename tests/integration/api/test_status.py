@@ -70,6 +70,21 @@ class Status:
         self.cluster.api.request(path, method="PATCH", body={"metadata": {"finalizers": None}}, headers=merge)
         self.cluster.api.request(path, method="DELETE", body={"gracePeriodSeconds": 0})
 
+    def collect_garbage(self):
+        """No garbage collector runs here, and a controller may still create an object for an owner that is gone."""
+
+        def is_clean():
+            left = [
+                f"{group}/namespaces/{one['metadata']['namespace']}/{resource}/{one['metadata']['name']}"
+                for group, resource in (("/apis/apps/v1", "replicasets"), ("/api/v1", "pods"))
+                for one in self.cluster.api.get(f"{group}/{resource}")["items"]
+            ]
+            for path in left:
+                self.remove(path)
+            return not left
+
+        harness.wait_for(is_clean, description="a cluster without pods")
+
     def facts(self, *questions, later=0, access=None):
         """The example cluster with the answers of the API server, some seconds from now."""
         nodes = self.cluster.api.get("/api/v1/nodes")["items"]
@@ -106,7 +121,9 @@ class Status:
 def status(cluster, monkeypatch):
     monkeypatch.setattr(_observe, "PAUSE_SECONDS", 0)
     with contextlib.ExitStack() as stack:
-        yield Status(cluster, stack)
+        found = Status(cluster, stack)
+        stack.callback(found.collect_garbage)
+        yield found
 
 
 def moment(ago=0, fraction=""):
@@ -128,9 +145,6 @@ def workload(name, *, labels=None):
 
 
 def deployment(status, name, **options):
-    # No garbage collector runs here.
-    for collection in (PODS, "/apis/apps/v1/namespaces/default/replicasets"):
-        status.stack.callback(status.cluster.api.request, collection, method="DELETE")
     status.create("/apis/apps/v1/namespaces/default/deployments", workload(name, **options))
 
 
