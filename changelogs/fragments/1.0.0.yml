@@ -18,7 +18,7 @@ release_summary: |
 
   It works with ansible-core 2.18 to 2.22, and needs no ``ansible.cfg``.
 
-  The sections below matter only if a development version has built your cluster. ``docs/howto/development-versions.md`` has the steps in their order.
+  The sections below matter only if a development version has built your cluster. ``docs/update.md`` has the steps in their order.
 breaking_changes:
   - status - it also fails if applications cannot run, such as with a node under pressure, a webhook that does not answer, or all workers cordoned.
   - site, upgrade - they refuse a drop-in that sets ``ExecStart`` of a component. Set its flags in the inventory, and remove it.
