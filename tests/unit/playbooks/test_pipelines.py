@@ -15,7 +15,8 @@ from tests.bench.played.cluster import ROOT, Cluster
 
 pytestmark = pytest.mark.long
 
-VARIABLES, PLAN, APPLY = re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / "docs/howto/pipelines.md").read_text().partition("### AWX")[2])
+PLAN, APPLY = ((ROOT / f"docs/examples/awx-{name}.yml").read_text() for name in ("plan", "apply"))
+(VARIABLES,) = re.findall(r"`(inventory_dir: [^`]+)`", (ROOT / "docs/team.md").read_text())
 SITE = "- import_playbook: quorate.kubernetes.site"
 SECRET = "weak-password"
 UNPREVIEWED = """
