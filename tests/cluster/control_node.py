@@ -59,7 +59,7 @@ def remove(folder: Path) -> None:
 
 def _documented_configuration() -> str:
     """The ansible.cfg that the documentation recommends."""
-    (found,) = re.findall(r"```ini\n(.*?)```", (ROOT / "docs/start/servers.md").read_text(encoding="utf-8"), re.DOTALL)
+    (found,) = re.findall(r"```ini\n(.*?)```", (ROOT / "docs/get-started.md").read_text(encoding="utf-8"), re.DOTALL)
     return str(found)
 
 
