@@ -5,10 +5,12 @@ from __future__ import annotations
 import json
 import os
 import pwd
+import re
 import shlex
 import shutil
 import subprocess
 import sys
+import textwrap
 
 import pytest
 
@@ -79,19 +81,38 @@ def run_service(unit, playbook):
     return subprocess.run(command, cwd=directory, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
 
 
-def test_timer_that_is_set_up_as_its_page_says_saves_the_keys(project):
-    code, output = schedule(project, "schedule_backup", *ARGUMENTS, pki_backup_arguments=ARGUMENTS, cluster_remote=str(project / "store"))
-    assert code == 0, output
+def keys_that_the_service_saves(project):
     tasks = [
         {"import_role": {"name": f"quorate.kubernetes.{role}", "tasks_from": name}}
         for role, name in (("cluster", "check"), ("pki", "archive"))
     ]
     (play := project / "archive.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
-    (project / "rclone.log").unlink()
     done = run_service(project / "quorate-backup.service", play)
     assert done.returncode == 0, done.stdout + done.stderr
     [archive] = (project / "inventory/snapshots").glob("*.pki.vault")
-    assert (_archive.open_archive(archive.read_bytes(), PASSPHRASE), (project / "rclone.log").exists()) == (keys.made(), True)
+    return _archive.open_archive(archive.read_bytes(), PASSPHRASE)
+
+
+def test_timer_that_is_set_up_as_its_page_says_saves_the_keys(project):
+    page = (ROOT / "docs/backup.md").read_text()
+    [settings] = re.findall(r"```ini\n(# ansible\.cfg\n.*?)```", page, re.DOTALL)
+    path, variable = re.findall(r"```yaml\n# (\S+)\n(\w+):", page)[0]
+    # The service has the real home directory of the user.
+    (project / "ansible.cfg").write_text(settings.replace("~", str(project)))
+    (project / ".vault-password").write_text("password of the vault\n")
+    (project / path).parent.mkdir()
+    secret = _vault.encrypted(PASSPHRASE.encode(), "password of the vault").decode()
+    (project / path).write_text(f"{variable}: !vault |\n{textwrap.indent(secret, '  ')}")
+    code, output = schedule(project, "schedule_backup")
+    assert code == 0, output
+    assert keys_that_the_service_saves(project) == keys.made()
+
+
+def test_timer_gets_its_arguments_and_the_path_of_the_user(project):
+    code, output = schedule(project, "schedule_backup", *ARGUMENTS, pki_backup_arguments=ARGUMENTS, cluster_remote=str(project / "store"))
+    assert code == 0, output
+    (project / "rclone.log").unlink()
+    assert (keys_that_the_service_saves(project), (project / "rclone.log").exists()) == (keys.made(), True)
 
 
 @pytest.mark.parametrize(
