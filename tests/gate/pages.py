@@ -276,7 +276,7 @@ def generated() -> dict[Path, str]:
         REFERENCE / "modules.md": lambda text: with_modules(text, modules),
         REFERENCE / "sizes.md": with_sizes,
         REFERENCE / "cis.md": with_checks,
-        ROOT / "docs/howto/health.md": with_status_checks,
+        ROOT / "roles/status/README.md": with_status_checks,
     }
     return {**pages, **{path: update(pages.get(path) or path.read_text(encoding="utf-8")) for path, update in tables.items()}}
 

@@ -1,4 +1,4 @@
-"""Read the code blocks of the documentation, and rewrite those that show output.
+"""Read the pages of the documentation, and rewrite the blocks that show output.
 
 A comment directly above a block gives it a name:
 
@@ -10,9 +10,11 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
+from functools import cache
 from pathlib import Path
 
 from markdown_it import MarkdownIt
+from markdown_it.token import Token
 
 ROOT = Path(__file__).resolve().parents[2]
 DOCS = ROOT / "docs"
@@ -26,6 +28,7 @@ PARSER = MarkdownIt("commonmark").enable("table")
 class Block:
     page: Path
     line: int  # of the opening fence, from 1
+    heading: str  # the nearest one above it
     language: str
     text: str  # without the fences and their indentation, with the comment that names the path
     path: str | None
@@ -33,14 +36,43 @@ class Block:
     output: str | None
 
     def __str__(self) -> str:
-        return f"{self.page.relative_to(ROOT) if self.page.is_relative_to(ROOT) else self.page.name}:{self.line}"
+        return f"{label(self.page)}:{self.line}"
+
+
+@cache
+def _tokens(text: str) -> list[Token]:
+    return PARSER.parse(text)
+
+
+def _inline(page: Path) -> list[Token]:
+    return [child for token in _tokens(page.read_text(encoding="utf-8")) for child in token.children or ()]
+
+
+def code_spans(page: Path) -> list[str]:
+    """All code in running text, headings and tables."""
+    return [token.content for token in _inline(page) if token.type == "code_inline"]
+
+
+def links(page: Path) -> list[str]:
+    """The targets of all links and images."""
+    return [str(token.attrs.get("href") or token.attrs["src"]) for token in _inline(page) if token.type in ("link_open", "image")]
+
+
+def anchors(page: Path) -> set[str]:
+    """The anchors that GitHub and the site give the headings."""
+    tokens = _tokens(page.read_text(encoding="utf-8"))
+    headings = [token for before, token in zip(tokens, tokens[1:]) if before.type == "heading_open"]
+    texts = ["".join(child.content for child in heading.children or ()) for heading in headings]
+    return {re.sub(r"[^\w\- ]", "", text.strip().lower()).replace(" ", "-") for text in texts}
 
 
 def blocks(page: Path) -> list[Block]:
     """The fenced blocks of a page, in their order."""
-    result = []
-    tokens = PARSER.parse(page.read_text(encoding="utf-8"))
+    result, heading = [], ""
+    tokens = _tokens(page.read_text(encoding="utf-8"))
     for before, token in zip([None, *tokens], tokens):
+        if before and before.type == "heading_open":
+            heading = token.content
         if token.type != "fence" or token.map is None:
             continue
         marker = dict(MARKER.findall(before.content)) if before and before.type == "html_block" else {}
@@ -50,6 +82,7 @@ def blocks(page: Path) -> list[Block]:
             Block(
                 page=page,
                 line=token.map[0] + 1,
+                heading=heading,
                 language=language,
                 text=token.content,
                 path=path[1] if path else None,
@@ -64,6 +97,15 @@ def for_users() -> list[Path]:
     """The README and the manual with its reference. architecture.md is for contributors."""
     pages = {*DOCS.rglob("*.md")} - {DOCS / "architecture.md", *DOCS.glob("site/*")}
     return [ROOT / "README.md", *sorted(pages)]
+
+
+def everything() -> list[Path]:
+    """All pages, also those of the roles and those for contributors."""
+    return sorted(path for pattern in ("*.md", "docs/**/*.md", "roles/*/README.md", "lab/*.md") for path in ROOT.glob(pattern))
+
+
+def label(page: Path) -> str:
+    return str(page.relative_to(ROOT)) if page.is_relative_to(ROOT) else page.name
 
 
 def to_run(page: Path, name: str) -> list[Block]:

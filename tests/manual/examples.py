@@ -1,0 +1,189 @@
+"""Check the code blocks of a page: commands with the parsers of bash and Ansible, and files with the validation of the product.
+
+An example is laid over an inventory of three masters and two workers, together with the other files of its section.
+"""
+
+from __future__ import annotations
+
+import configparser
+import fnmatch
+import json
+import os
+import re
+import subprocess
+import sys
+import tempfile
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from tests.manual import names, pages, shell
+from tests.manual.pages import ROOT, Block
+
+HOSTS = "inventory/hosts.yml"
+CLUSTER = {
+    "masters": {"hosts": {f"m{number}": {"ansible_host": f"192.0.2.1{number}"} for number in (1, 2, 3)}},
+    "workers": {"hosts": {f"w{number}": {"ansible_host": f"192.0.2.2{number}"} for number in (1, 2)}},
+}
+# What a block of YAML is, by the path in its first line. The first match counts.
+KINDS = {
+    "inventory": (HOSTS, "inventory/group_vars/*", "inventory/host_vars/*"),
+    "extra variables": ("secret.yml",),
+    "manifest": ("inventory/manifests/*",),
+    "playbook": ("*hooks/*.yml", "playbooks/*.yml"),
+    "pools": ("*.pools.yml",),
+    # Files of Helm, kube-bench and ansible-rulebook. Only their syntax is checked.
+    "foreign": ("*values.yml", "*values.yaml", "cfg/cis-*/config.yaml", "vars.yml"),
+}
+ANSIBLE = ("ansible", "ansible-galaxy", "ansible-inventory", "ansible-playbook", "ansible-vault")
+# The reader's secrets: variables of a vault, and the content of files and environment variables.
+SECRET = re.compile(r"\{\{ *(vault_\w+|lookup\(['\"](ansible\.builtin\.)?(env|file)['\"][^{}]*?) *\}\}")
+FOREIGN_MODULE = re.compile(r"^([ -]*)(?!ansible\.builtin\.|quorate\.)\w+\.\w+\.\w+:", re.MULTILINE)
+STAND_IN = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "stand-in", "namespace": "default"}}
+
+
+class Checker:
+    """Finds the problems of blocks. It keeps one process of Ansible, and the files of each example in a directory."""
+
+    def __init__(self, directory: Path) -> None:
+        self._directory = directory
+        (directory / "ansible.cfg").write_text("[inventory]\nany_unparsed_is_failed = true\n")
+        environment = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "CI_", "GITHUB_"))}
+        environment.update(ANSIBLE_CONFIG=str(directory / "ansible.cfg"), ANSIBLE_COLLECTIONS_PATH=str(ROOT / "collections"))
+        command = [sys.executable, Path(__file__).with_name("in_ansible.py")]
+        self._process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=environment)
+
+    def close(self) -> None:
+        self._process.communicate()
+
+    def problems(self, page: Path) -> list[str]:
+        checks = {"sh": self._script, "yaml": self._yaml, "text": _output, "ini": _ini, "haproxy": _named, "hcl": _named}
+        return [f"{block}: {problem}" for block in pages.blocks(page) for problem in checks.get(block.language, _unknown)(block)]
+
+    def _ask(self, check: str, directory: Path | None = None, **arguments: Any) -> dict[str, Any]:
+        print(json.dumps([check, str(directory or self._directory), arguments]), file=self._process.stdin, flush=True)
+        answer = self._process.stdout.readline()
+        assert answer, "tests/manual/in_ansible.py has ended"
+        return json.loads(answer)
+
+    def _script(self, block: Block) -> Iterator[str]:
+        if errors := subprocess.run(["bash", "-n"], input=block.text, capture_output=True, text=True, check=False).stderr:
+            yield errors.strip()
+            return
+        for words in shell.commands(block.text):
+            if words[0] == "$":
+                yield "a prompt cannot be pasted"
+            if words[0] in ANSIBLE:
+                parsed = self._ask("options", words=words)
+                yield from parsed["problems"]
+                if words[0] == "ansible-playbook" and "args" in parsed:
+                    yield from self._run(block, parsed)
+
+    def _run(self, block: Block, parsed: dict[str, Any]) -> Iterator[str]:
+        shown = {other.path for other in pages.blocks(block.page)}
+        for playbook in parsed["args"]:
+            is_ours = playbook.startswith("quorate.kubernetes.") and playbook.rpartition(".")[2] in names.playbooks()
+            if not (is_ours or playbook in shown or (ROOT / playbook).is_file()):
+                yield f"there is no playbook {playbook}"
+        if not parsed["inventory"]:
+            yield "the command has no -i"
+        for source in parsed["inventory"]:
+            if source not in (HOSTS, *shown) and not (ROOT / source).is_file():
+                yield f"-i {source} is neither {HOSTS} nor a file of the page or the repository"
+        for given in parsed["extra_vars"]:
+            named = yaml.safe_load(given) if given.startswith("{") else re.findall(r"(?:^| )(\w+)=", given)
+            yield from (
+                f"there is no variable {name}" for name in named if name not in names.variables() and not name.startswith("ansible_")
+            )
+        if extra := parsed["extra_vars"]:
+            # This playbook accepts an even number of etcd members, because it first puts the hosts that leave into a group.
+            extra = [*extra, "cluster_allow_even_etcd=true"] if "quorate.kubernetes.remove" in parsed["args"] else extra
+            yield from self._ask("inventory", self._files(block), sources=[HOSTS], extra_vars=extra)["problems"]
+
+    def _yaml(self, block: Block) -> Iterator[str]:
+        try:
+            list(yaml.compose_all(block.text))
+        except yaml.YAMLError as error:
+            yield str(error)
+            return
+        kind = _kind(block)
+        if kind is None:
+            yield f"the first line must be a comment with a path that KINDS in tests/manual/examples.py knows, not {block.path}"
+        elif kind in ("inventory", "extra variables"):
+            extra = self._extra_vars_of_next_run(block) if kind == "inventory" else [f"@{block.path}"]
+            yield from self._ask("inventory", self._files(block), sources=[HOSTS], extra_vars=extra)["problems"]
+        elif kind != "foreign":
+            yield from self._ask(kind, self._files(block), path=block.path)["problems"]
+
+    def _extra_vars_of_next_run(self, block: Block) -> list[str]:
+        scripts = [other.text for other in _related(block) if other.line > block.line and other.language == "sh"]
+        runs = [words for script in scripts for words in shell.commands(script) if words[0] == "ansible-playbook"]
+        return self._ask("options", words=runs[0]).get("extra_vars", []) if runs else []
+
+    def _files(self, block: Block) -> Path:
+        """A new directory with the files that a reader has at this block. Of two blocks with the same path, the later one counts."""
+        directory = Path(tempfile.mkdtemp(dir=self._directory))
+        others = [other for other in pages.blocks(block.page) if _kind(other) not in (None, "inventory")]
+        before = [other for other in _related(block) if other.line <= block.line and _kind(other)]
+        files = {other.path: _content(other) for other in [*others, *before]}
+        files = {
+            HOSTS: yaml.safe_dump(_cluster(block.page, files)),
+            **dict.fromkeys(_brought(files), json.dumps(STAND_IN)),
+            **files,
+        }
+        for path, text in files.items():
+            (directory / path).parent.mkdir(parents=True, exist_ok=True)
+            (directory / path).write_text(text, encoding="utf-8")
+        return directory
+
+
+def _kind(block: Block) -> str | None:
+    path = block.path if block.language == "yaml" and block.path and ".." not in block.path and block.path[0] != "/" else ""
+    return next((kind for kind, patterns in KINDS.items() if any(fnmatch.fnmatch(path, pattern) for pattern in patterns)), None)
+
+
+def _content(block: Block) -> str:
+    """The text of a block, with stand-ins for what only the reader has."""
+    text = SECRET.sub("a-secret-of-the-reader", block.text)
+    return FOREIGN_MODULE.sub(r"\1ansible.builtin.debug:", text) if _kind(block) == "playbook" else text
+
+
+def _related(block: Block) -> list[Block]:
+    """The blocks of the same section, and those with the same marker."""
+    return [other for other in pages.blocks(block.page) if other.heading == block.heading or (block.run and other.run == block.run)]
+
+
+def _cluster(page: Path, files: dict[str, str]) -> dict[str, Any]:
+    """The usual hosts. w1 is also in each group of the reader's own that has variables, if the text of the page names it."""
+    groups = {match[1] for path in files if (match := re.match(r"inventory/group_vars/(\w+)", path))}
+    return {**{group: {"hosts": {"w1": {}}} for group in groups.intersection(pages.code_spans(page)) - {"all", "etcd"}}, **CLUSTER}
+
+
+def _brought(files: dict[str, str]) -> list[str]:
+    """Manifests that the variables name by their file, and that the reader brings, such as those of a Helm chart."""
+    lists = re.findall(r"^addons\w*_files: \[(.*)\]", "".join(files.values()), re.MULTILINE)
+    return [f"inventory/{name}" for name in re.findall(r"\w[\w/-]*\.ya?ml", " ".join(lists))]
+
+
+def _output(block: Block) -> Iterator[str]:
+    if not block.output:
+        yield "output needs <!-- output: NAME --> above it, so that the scenario manual fills it from a real run"
+
+
+def _named(block: Block) -> Iterator[str]:
+    if not block.path:
+        yield "the first line must be a comment with the path of the file"
+
+
+def _ini(block: Block) -> Iterator[str]:
+    yield from _named(block)
+    try:
+        configparser.ConfigParser(interpolation=None, allow_no_value=True).read_string(block.text)
+    except configparser.Error as error:
+        yield str(error)
+
+
+def _unknown(block: Block) -> Iterator[str]:
+    yield f"no test reads a block of the language {block.language!r}"
