@@ -77,7 +77,7 @@ hosts: setup ## replace the hosts of INVENTORY with empty ones
 	$(LAB) hosts --inventory "$(INVENTORY)" --fresh
 
 .PHONY: binaries
-binaries: setup ## download or build the programs for KUBERNETES= and ETCD= (default: the versions of the lab)
+binaries: setup ## download or build the binaries for KUBERNETES= and ETCD= (default: the versions of the lab)
 	$(LAB) binaries $(if $(KUBERNETES),--kubernetes $(KUBERNETES)) $(if $(ETCD),--etcd $(ETCD))
 
 .PHONY: kubeconfig
@@ -141,12 +141,12 @@ test-packages: venv ## install the Debian packages that the lab and the tests ne
 	@$(LAB) setup --tests
 
 .PHONY: tested-binaries
-tested-binaries: test-packages ## download or build the programs for all tests
+tested-binaries: test-packages ## download or build the binaries for all tests
 	@$(LAB) binaries $(if $(QUORATE_TEST_SHORT),,--tests) --etcd $(TESTED_ETCD)
 	$(if $(QUORATE_TEST_SHORT),$(LAB) binaries --only $(SHORT_PACKAGES))
 
 .PHONY: upgrade-binaries
-upgrade-binaries: setup ## download or build the programs that the upgrade scenarios start from
+upgrade-binaries: setup ## download or build the binaries that the upgrade scenarios start from
 	@$(LAB) binaries --kubernetes $(UPGRADE_FROM)
 
 .PHONY: host-image
@@ -154,7 +154,7 @@ host-image: setup ## build the image of the containers
 	@$(LAB) image
 
 .PHONY: integrated-binaries
-integrated-binaries: setup ## download or build the programs for the integration tests
+integrated-binaries: setup ## download or build the binaries for the integration tests
 	@$(LAB) binaries --only etcd kubernetes otelcol_contrib flannel cni_plugins --etcd $(TESTED_ETCD)
 
 .PHONY: integration
@@ -195,7 +195,7 @@ bench: venv ## compare the run time of a playbook with ansible -m ping, for the 
 	@python -m tests.bench --inventory "$(INVENTORY)" $(ARGS)
 
 .PHONY: bench-scale
-bench-scale: venv ## measure the control node with 50, 200 and 2,000 played workers: ARGS="--workers 50 --runs unchanged status"
+bench-scale: venv ## measure the control node with 50, 200 and 2,000 simulated workers: ARGS="--workers 50 --runs unchanged status"
 	@PYTHONPATH=collections python -m tests.bench.scale $(ARGS)
 
 .PHONY: bench-power

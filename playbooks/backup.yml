@@ -1,13 +1,13 @@
 ---
-# Saves a snapshot of etcd on a member and on the control node, and the CAs and keys in an encrypted archive.
+# Saves an etcd snapshot on a member and on the control node, and the CAs and keys in an encrypted archive.
 # It checks that the archive decrypts the snapshot. With cluster_remote, both also go there.
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
   vars: {__cluster_needs: etcd, __cluster_saves_keys: true}
 
-- name: Save a snapshot of etcd, and the keys that open it
+- name: Save an etcd snapshot, and the keys that open it
   import_playbook: stages/backup.yml
 
-- name: Release the lock of the cluster
+- name: Release the run lock
   import_playbook: stages/unlock.yml
   vars: {__unlock_next: [run the playbook drill to prove that a backup can be restored.]}

@@ -18,7 +18,7 @@
       # One drill for the cluster.
       run_once: true
 
-- name: Release the lock of the cluster
+- name: Release the run lock
   import_playbook: stages/unlock.yml
   vars: {__unlock_summarizes: false}
 

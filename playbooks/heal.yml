@@ -1,5 +1,5 @@
 ---
-# Replaces dead members of etcd with hosts of the group etcd_spares: ansible-playbook -i INVENTORY quorate.kubernetes.heal
+# Replaces dead etcd members with hosts of the group etcd_spares: ansible-playbook -i INVENTORY quorate.kubernetes.heal
 # A member whose data is damaged needs no spare: it joins again on its host.
 # The decision needs answers from a majority of the members. Without quorum nothing is changed.
 # The watcher (playbook watch_etcd) runs it with -e heal_mode=patient. Then it ignores short outages and limits the number of replacements.
@@ -10,7 +10,7 @@
     __cluster_lock: false
     __cluster_needs: etcd
 
-- name: Query every member of etcd for its status
+- name: Query every etcd member for its status
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.etcd') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -37,7 +37,7 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Take the lock, and run the hook
+    - name: Take the run lock, and run the hook
       ansible.builtin.include_role:
         name: quorate.kubernetes.heal
         tasks_from: make_spares
@@ -59,7 +59,7 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Take the lock, query the members again, and correct the record
+    - name: Take the run lock, query the members again, and correct the record
       ansible.builtin.import_role:
         name: quorate.kubernetes.heal
         tasks_from: cancel
@@ -110,7 +110,7 @@
         name: quorate.kubernetes.heal
         tasks_from: choose_spares
 
-- name: Install programs and certificates on the spares
+- name: Install binaries and certificates on the spares
   hosts: "{{ lookup('quorate.kubernetes.plan', 'replacement.spares') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -128,12 +128,12 @@
       # They are files of the control node.
       run_once: true
 
-    - name: Fetch and verify the programs
+    - name: Fetch and verify the binaries
       ansible.builtin.import_role:
         name: quorate.kubernetes.artifacts
         tasks_from: fetch
 
-    - name: Install the programs
+    - name: Install the binaries
       ansible.builtin.import_role:
         name: quorate.kubernetes.artifacts
         tasks_from: install
@@ -164,13 +164,13 @@
       # They belong to the cluster.
       run_once: true
 
-- name: Send the record to the remote, but heal also if that is down
+- name: Send the record to the backup storage, but heal also if that is down
   hosts: "{{ lookup('quorate.kubernetes.plan', 'replacement.spares') if lookup('quorate.kubernetes.plan', 'cluster.with_remote') else [] }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Compare the folder with the remote
+    - name: Compare the directory with the backup storage
       ansible.builtin.include_role:
         name: quorate.kubernetes.pki
         tasks_from: remote
@@ -265,5 +265,5 @@
         name: quorate.kubernetes.heal
         tasks_from: report
 
-- name: Release the lock of the cluster
+- name: Release the run lock
   import_playbook: stages/unlock.yml

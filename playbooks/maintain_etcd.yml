@@ -82,5 +82,5 @@
       # One host maintains the whole cluster.
       run_once: true
 
-- name: Release the lock of the cluster
+- name: Release the run lock
   import_playbook: stages/unlock.yml

@@ -1,5 +1,5 @@
 ---
-# Writes what Prometheus and Grafana need into the folder monitoring beside the inventory: ansible-playbook -i INVENTORY quorate.kubernetes.monitoring
+# Writes what Prometheus and Grafana need into the monitoring directory beside the inventory: ansible-playbook -i INVENTORY quorate.kubernetes.monitoring
 # Run it again after hosts were added or removed, and to renew the client certificate.
 - name: Check the inventory, and read the records
   import_playbook: stages/begin.yml

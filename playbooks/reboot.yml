@@ -1,14 +1,14 @@
 ---
 # Reboots the hosts that need it, while the cluster serves: ansible-playbook -i INVENTORY quorate.kubernetes.reboot
 # -e reboot_upgrade_packages=true upgrades their packages first. -e reboot_all=true reboots all hosts. --check lists the hosts in their order, and why.
-# The run holds the lock of the inventory, so the playbook heal does not replace a member of etcd meanwhile.
+# The run holds the run lock, so the playbook heal does not replace an etcd member meanwhile.
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
   vars:
     __cluster_observes_reboots: true
     __cluster_playbook: {drains: true}
 
-- name: Read the state of the cluster, if versions change
+- name: Read the cluster state, if versions change
   import_playbook: stages/cluster_state.yml
 
 - name: Find the hosts that have to reboot
@@ -49,7 +49,7 @@
   vars:
     __cluster_hooks: [before_run]
 
-- name: Save a snapshot of etcd, if a member reboots
+- name: Save an etcd snapshot, if a member reboots
   import_playbook: stages/snapshot.yml
   vars:
     __snapshot_if: changes.interrupt_etcd
@@ -83,7 +83,7 @@
         name: quorate.kubernetes.reboot
         tasks_from: record
 
-- name: Reboot masters and hosts of etcd one at a time, then workers in batches
+- name: Reboot masters and etcd nodes one at a time, then workers in batches
   hosts: "{{ lookup('quorate.kubernetes.plan', 'order.reboot_hosts.hosts') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -161,7 +161,7 @@
   vars:
     __cluster_observes_reboots: true
 
-- name: Run the hook after_run, and release the lock
+- name: Run the hook after_run, and release the run lock
   import_playbook: stages/unlock.yml
   vars:
     __cluster_hooks: [after_run]

@@ -1,6 +1,6 @@
 ---
 # Removes hosts from a running cluster: ansible-playbook -i INVENTORY quorate.kubernetes.remove -e remove_hosts=w2,m3
-# With -e remove_members=m3 only the member of etcd is removed. The host keeps its other components.
+# With -e remove_members=m3 only the etcd member is removed. The host keeps its other components.
 # With -e remove_hosts=w2 -e remove_compromised=true the API servers refuse the host first, and the host is never contacted.
 # A host may be dead, or already removed from the inventory. --check prints what would be done.
 - name: Find the hosts that leave
@@ -52,7 +52,7 @@
       # One plan for all hosts.
       run_once: true
 
-- name: Read the members of etcd
+- name: Read the etcd members
   hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -152,13 +152,13 @@
       # Any member can ask the others.
       run_once: true
 
-- name: Read the state of the cluster, if versions change
+- name: Read the cluster state, if versions change
   import_playbook: stages/cluster_state.yml
 
 - name: Check the hosts that stay
   import_playbook: stages/preflight.yml
 
-- name: Install programs and certificates on the hosts that stay
+- name: Install binaries and certificates on the hosts that stay
   import_playbook: stages/prepare.yml
 
 # Otherwise they would take it when the others stop advertising to them.
@@ -216,7 +216,7 @@
       # Any member can do it for the others.
       run_once: true
 
-- name: Clean up hosts of which only the member of etcd leaves
+- name: Clean up hosts of which only the etcd member leaves
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.leaving_etcd') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -306,5 +306,5 @@
       # Any master can list all nodes.
       run_once: true
 
-- name: Release the lock of the cluster
+- name: Release the run lock
   import_playbook: stages/unlock.yml

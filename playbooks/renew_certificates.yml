@@ -18,7 +18,7 @@
         name: quorate.kubernetes.pki
         tasks_from: certificates
 
-    - name: Wait until the programs use them
+    - name: Wait until the components use them
       ansible.builtin.import_role:
         name: quorate.kubernetes.pki
         tasks_from: served_certificates
@@ -30,5 +30,5 @@
       # It is a file of the control node.
       run_once: true
 
-- name: Release the lock of the cluster
+- name: Release the run lock
   import_playbook: stages/unlock.yml

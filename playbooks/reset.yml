@@ -63,5 +63,5 @@
       # They are files of the control node.
       run_once: true
 
-- name: Release the lock of the cluster
+- name: Release the run lock
   import_playbook: stages/unlock.yml

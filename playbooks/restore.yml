@@ -1,5 +1,5 @@
 ---
-# Restores a cluster from a snapshot of etcd:
+# Restores a cluster from an etcd snapshot:
 # ansible-playbook -i INVENTORY quorate.kubernetes.restore -e restore_snapshot=snapshots/20261121T120000Z.db
 # It reports what would be lost, and asks for confirmation. etcd is restored on the members that the inventory names, which may be new hosts.
 # If etcd still has its quorum, repair the cluster with remove and site instead. That loses nothing.
@@ -10,7 +10,7 @@
     __cluster_manifests: true
     __cluster_playbook: {replaces_etcd: true}
 
-- name: Query the status of etcd
+- name: Query the etcd status
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.etcd') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -39,7 +39,7 @@
     upgrade_minor: true
     __cluster_restores: true
 
-- name: Install programs and certificates
+- name: Install binaries and certificates
   import_playbook: stages/prepare.yml
   vars: {__pki_restores: true}
 
@@ -60,7 +60,7 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Check that this run still holds the lock of the cluster
+    - name: Check that this run still holds the run lock
       quorate.kubernetes.cluster_lock:
         state: held
         majority: "{{ cluster_lock_majority | default(true) }}"
@@ -72,7 +72,7 @@
         name: quorate.kubernetes.restore
         tasks_from: stop_control_plane
 
-- name: Stop all members of etcd
+- name: Stop all etcd members
   # Also on hosts that the inventory no longer has as members.
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
   strategy: ansible.builtin.linear
@@ -124,12 +124,12 @@
   import_playbook: stages/control_plane.yml
   when: not ansible_check_mode  # it needs the restored state
 
-- name: Restart programs that cached the former state
+- name: Restart the components that cached the former state
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.nodes') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    - name: Restart kubelet and the programs of the network
+    - name: Restart kubelet and the network components
       ansible.builtin.import_role:
         name: quorate.kubernetes.restore
         tasks_from: restart_nodes
@@ -188,6 +188,6 @@
         tasks_from: witness
       vars: {__cluster_asks_again: true, __cluster_purpose: report}
 
-- name: Release the lock of the cluster
+- name: Release the run lock
   import_playbook: stages/unlock.yml
   vars: {__unlock_next: [run the playbook smoke_test to test the cluster with pods.]}

@@ -11,5 +11,5 @@
   import_playbook: stages/backup.yml
   vars: {__backup_if_set_up: true}
 
-- name: Release the lock of the cluster
+- name: Release the run lock
   import_playbook: stages/unlock.yml

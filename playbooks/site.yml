@@ -8,7 +8,7 @@
     __cluster_playbook: {name: site, leaves_out: true, renews_pods: true}
 - name: Begin the preview, if there are plan files
   import_playbook: stages/begin_preview.yml
-- name: Read the state of the cluster, if versions change
+- name: Read the cluster state, if versions change
   import_playbook: stages/cluster_state.yml
 - name: Check the hosts and versions
   import_playbook: stages/preflight.yml
@@ -18,7 +18,7 @@
   import_playbook: stages/before_changes.yml
   vars: {__cluster_hooks: [before_run]}
 
-- name: Install programs and certificates
+- name: Install binaries and certificates
   import_playbook: stages/prepare.yml
 - name: Plan the changes
   import_playbook: stages/plan.yml
@@ -31,7 +31,7 @@
 
 - name: Check that the run has done its plan
   import_playbook: stages/verify.yml
-- name: Run hooks, write the plan files, and release the lock
+- name: Run hooks, write the plan files, and release the run lock
   import_playbook: stages/unlock.yml
   vars: {__cluster_hooks: [after_run]}
 - name: Name the workers that were left out

@@ -9,7 +9,7 @@
     __cluster_playbook: {name: upgrade, leaves_out: true, renews_pods: true, drains: true}
 - name: Begin the preview, if there are plan files
   import_playbook: stages/begin_preview.yml
-- name: Read the state of the cluster, if versions change
+- name: Read the cluster state, if versions change
   import_playbook: stages/cluster_state.yml
 - name: Check the hosts and versions
   import_playbook: stages/preflight.yml
@@ -20,11 +20,11 @@
   import_playbook: stages/before_changes.yml
   vars: {__cluster_hooks: [before_run, before_upgrade]}
 
-- name: Install programs and certificates
+- name: Install binaries and certificates
   import_playbook: stages/prepare.yml
 - name: Plan the changes
   import_playbook: stages/plan.yml
-- name: Save a snapshot of etcd, if anything is restarted
+- name: Save an etcd snapshot, if anything is restarted
   import_playbook: stages/snapshot.yml
   vars: {__snapshot_if: order.steps}
 - name: Change etcd and the control plane
@@ -36,7 +36,7 @@
 
 - name: Check that the run has done its plan
   import_playbook: stages/verify.yml
-- name: Run hooks, write the plan files, and release the lock
+- name: Run hooks, write the plan files, and release the run lock
   import_playbook: stages/unlock.yml
   vars: {__cluster_hooks: [after_upgrade, after_run]}
 - name: Name the workers that were left out

@@ -1,6 +1,6 @@
 ---
 # Writes the user data with which machines join each pool: ansible-playbook -i INVENTORY quorate.kubernetes.user_data
-# The files are in the folder user_data beside the inventory.
+# The files are in the user_data directory beside the inventory.
 - name: Check the inventory, and read the records
   import_playbook: stages/begin.yml
   vars:

@@ -1,5 +1,5 @@
 ---
-# Installs a systemd timer on the control node, which runs the playbook heal to replace dead members of etcd. Needs root on the control node:
+# Installs a systemd timer on the control node, which runs the playbook heal to replace dead etcd members. Needs root on the control node:
 # ansible-playbook -i INVENTORY quorate.kubernetes.watch_etcd --become
 # -e heal_watcher=false removes the timer.
 - name: Check the inventory

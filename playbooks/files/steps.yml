@@ -14,7 +14,7 @@
 
 cluster_state:
   # First the members that answer through the quorum.
-  - {name: Read the members of etcd, run: etcd/leader, hosts: survey.etcd, needs: survey.other_version}
+  - {name: Read the etcd members, run: etcd/leader, hosts: survey.etcd, needs: survey.other_version}
   - {name: Read the cluster from the API, run: upgrade/cluster, once: survey.other_version}
 
 before_changes:
@@ -23,11 +23,11 @@ before_changes:
 
 fetch:
   # The stage plan would refuse the same, but only after hosts have got programs and certificates.
-  - {name: Check the data of etcd, run: etcd/check_data, hosts: survey.members_to_check}
+  - {name: Check the etcd data, run: etcd/check_data, hosts: survey.members_to_check}
   - {name: Check the data of the etcd for Events, run: etcd/check_events_data, instance: events, hosts: survey.members_to_check, needs: survey.with_events}
-  - {name: Send new CAs and keys to the remote before a host uses them, run: pki/send_keys, once: cluster.with_remote}
+  - {name: Send new CAs and keys to the backup storage before a host uses them, run: pki/send_keys, once: cluster.with_remote}
   # Before anything is installed, so that a missing or wrong file for one host stops the run for all.
-  - name: Fetch and verify the programs
+  - name: Fetch and verify the binaries
     run: artifacts/fetch
     hosts: survey.to_compare
     compares: true
@@ -35,7 +35,7 @@ fetch:
     plans: [programs]
 
 prepare:
-  - {name: Install the programs, run: artifacts/install, hosts: programs.hosts}
+  - {name: Install the binaries, run: artifacts/install, hosts: programs.hosts}
   - {name: Prepare the operating system, run: node/system, hosts: survey.prepare_system, compares: true}
   - name: Install the certificates
     run: pki/certificates
@@ -45,7 +45,7 @@ prepare:
     plans: [certificates]
 
 compare:
-  - name: Compare the member of etcd
+  - name: Compare the etcd member
     run: etcd/plan
     hosts: survey.members_to_compare
     unless: cluster.playbook.keeps_etcd
@@ -82,7 +82,7 @@ compare:
 
 order:
   # The leaders are restarted last. If versions change, the stage cluster_state has found them.
-  - {name: Find the leader of etcd, run: etcd/try_leader, hosts: changes.interrupt_etcd, unless: survey.other_version}
+  - {name: Find the etcd leader, run: etcd/try_leader, hosts: changes.interrupt_etcd, unless: survey.other_version}
   - {name: Find the leaders of the controllers, run: masters/try_leaders, hosts: changes.interrupt_control_plane, unless: survey.other_version}
   - {name: Decide the order, run: cluster/order, once: changes.need_order}
   - {name: Write the order into a file, run: upgrade/write_order, once: cluster.masters, needs: run.has_order_file}
@@ -157,6 +157,6 @@ finish:
 
 after_changes:
   - {name: Run the hooks, run: cluster/hooks, hosts: cluster.hosts, needs: run.has_hooks}
-  - {name: Send what the run has changed to the remote, run: pki/send_state, hosts: cluster.with_remote}
+  - {name: Send what the run has changed to the backup storage, run: pki/send_state, hosts: cluster.with_remote}
   # Last, so that a check that fails writes no plan.
   - {name: Write the plan files, run: upgrade/write_plan, hosts: preview.cluster.hosts, needs: run.is_check}

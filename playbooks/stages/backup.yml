@@ -36,7 +36,7 @@
         name: quorate.kubernetes.etcd
         tasks_from: snapshot
 
-    - name: Send the CAs and keys to the remote
+    - name: Send the CAs and keys to the backup storage
       ansible.builtin.import_role:
         name: quorate.kubernetes.pki
         tasks_from: remote
@@ -50,7 +50,7 @@
         __pki_snapshot: "{{ __etcd_saved.fetched.path | default('') }}"
 
     # The latest snapshot on the remote has to be one that restores.
-    - name: Send the snapshot to the remote
+    - name: Send the snapshot to the backup storage
       ansible.builtin.import_role:
         name: quorate.kubernetes.etcd
         tasks_from: send_snapshot

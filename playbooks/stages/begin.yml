@@ -13,12 +13,12 @@
     # True in playbooks with the stage finish. The others, such as heal, work without the manifests and their vault password.
     __cluster_manifests: false
   tasks:
-    - name: Check the inventory, take the lock of the cluster, read its records, and ask its masters
+    - name: Check the inventory, take the run lock, read the cluster records, and ask the masters
       ansible.builtin.import_role:
         name: quorate.kubernetes.cluster
         tasks_from: lock
 
-- name: Use the records of the cluster, if those of the control node were outdated
+- name: Use the cluster records, if those of the control node were outdated
   hosts: "{{ ['localhost', 'all'] if lookup('quorate.kubernetes.plan', 'has_outdated_records') else [] }}"
   strategy: ansible.builtin.linear
   gather_facts: false

@@ -1,5 +1,5 @@
 ---
-- name: Check the inventory, take the lock, and read the records
+- name: Check the inventory, take the run lock, and read the records
   import_playbook: begin.yml
   vars: {__cluster_observes: inventory}
 

@@ -23,7 +23,7 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Compare programs, certificates and components
+    - name: Compare binaries, certificates and components
       quorate.kubernetes.compare_host:
       register: __cluster_comparison
 
@@ -49,13 +49,13 @@
       # They belong to the cluster.
       run_once: true
 
-    - name: Decide which hosts get programs
+    - name: Decide which hosts get binaries
       quorate.kubernetes.run_plan:
         part: programs
       # One plan for all hosts.
       run_once: true
 
-- name: Install programs and certificates
+- name: Install binaries and certificates
   hosts: "{{ lookup('quorate.kubernetes.steps', 'prepare', want='hosts') }}"
   strategy: ansible.builtin.linear
   gather_facts: false

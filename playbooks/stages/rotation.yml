@@ -3,7 +3,7 @@
   import_playbook: observe.yml
   vars: {__cluster_installs: true, __cluster_manifests: true, __cluster_saves_keys: true}
 
-- name: Read the state of the cluster, if versions change
+- name: Read the cluster state, if versions change
   import_playbook: cluster_state.yml
 
 - name: Check the hosts and versions
@@ -27,7 +27,7 @@
     __rotate_stage: use
   when: rotate_until | default('drop') != 'add'
 
-- name: Check that all programs use their new certificates
+- name: Check that all components use their new certificates
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') if rotate_until | default('drop') == 'drop' else [] }}"
   strategy: ansible.builtin.linear
   gather_facts: false

@@ -12,7 +12,7 @@
         name: quorate.kubernetes.rotate
         tasks_from: stage
 
-- name: Install programs and certificates
+- name: Install binaries and certificates
   import_playbook: prepare.yml
 
 - name: Plan the changes

@@ -1,5 +1,5 @@
 ---
-- name: Save a snapshot of etcd
+- name: Save an etcd snapshot
   hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') if lookup('quorate.kubernetes.plan', __snapshot_if) else [] }}"
   strategy: ansible.builtin.linear
   gather_facts: false

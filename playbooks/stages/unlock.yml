@@ -1,5 +1,5 @@
 ---
-- name: Run hooks, and write the remote and the plan files
+- name: Run hooks, and write the backup storage and the plan files
   hosts: "{{ lookup('quorate.kubernetes.steps', 'after_changes', want='hosts') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -13,7 +13,7 @@
       vars: {__cluster_stages: [after_changes], __cluster_mode: once}
 
 # A run that ends before this stage is recorded as failed. Its keepers release the lock then.
-- name: Release the lock of the cluster
+- name: Release the run lock
   hosts: localhost:all
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -23,7 +23,7 @@
     # What to do after a run.
     __unlock_next: []
   tasks:
-    - name: Record that the run has finished, and release the lock
+    - name: Record that the run has finished, and release the run lock
       quorate.kubernetes.cluster_lock:
         state: released
       # One lock for all hosts.

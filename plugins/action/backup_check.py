@@ -28,7 +28,7 @@ INCOMPLETE = (
     "an archive. If the key of a CA is lost, replace the CA with the playbook rotate_ca."
 )
 NOT_FETCHED = (
-    "The snapshot is only on a member of etcd, because etcd_snapshot_destination is empty. It was not checked against the keys, and does not count "
+    "The snapshot is only on an etcd member, because etcd_snapshot_destination is empty. It was not checked against the keys, and does not count "
     "as a backup."
 )
 LOCKED = (

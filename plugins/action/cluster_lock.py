@@ -42,7 +42,7 @@ def _lacks_majority(folder: _folder.Folder) -> str:
     if not hosts or 2 * len(missing) < len(hosts):
         return ""
     causes = "; ".join(f"{host}: {cause.rstrip('.')}" for host, cause in missing.items())
-    return f"This run holds the lock of the cluster on only {len(hosts) - len(missing)} of {len(hosts)} masters and members of etcd ({causes})."
+    return f"This run holds the run lock on only {len(hosts) - len(missing)} of {len(hosts)} masters and etcd members ({causes})."
 
 
 def _note_silence(host: str, answer: _claim.Answer) -> None:
@@ -78,7 +78,7 @@ class ActionModule(_host_action.HostAction):
         # It is not asked again, because it may have refused a password.
         if answer.cause:
             _note_silence(host, answer)
-            return {"enough": False, "warnings": [f"The lock of the cluster was not taken on {host}: {answer.cause.rstrip('.')}."]}
+            return {"enough": False, "warnings": [f"The run lock was not taken on {host}: {answer.cause.rstrip('.')}."]}
         document = _document.verified(answer.records, secrets=_memory.read().secrets)
         records = answer.records if document or not answer.records else None
         _keeper.Keeper(claim, host=host, folder=folder, ask=self._ask, join=_memory.joined, records=records).start(

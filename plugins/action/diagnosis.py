@@ -53,9 +53,7 @@ class Diagnosis:
 
     def begun(self) -> dict[str, Any]:
         if unknown := set(self._arguments["hosts"]).difference(self._plan.cluster.inventory):
-            raise _base.Refused(
-                f"diagnose_hosts has {show_hosts(unknown)}, but the inventory has no such master, worker or member of etcd."
-            )
+            raise _base.Refused(f"diagnose_hosts has {show_hosts(unknown)}, but the inventory has no such master, worker or etcd member.")
         _local.make_private_directory(self._directory())
         return {}
 
@@ -115,7 +113,7 @@ class Diagnosis:
         directory = _snapshot_files.safe_folder(os.path.abspath(self._arguments["directory"]), sources=sources)
         if _snapshot_files.is_read_as_inventory(directory, sources=sources):
             raise _base.Refused(
-                f"Ansible reads the files in {directory} as inventory. Set diagnose_directory to a folder outside of the inventory."
+                f"Ansible reads the files in {directory} as inventory. Set diagnose_directory to a directory outside of the inventory."
             )
         return directory
 
@@ -148,7 +146,7 @@ class Diagnosis:
             records = _history.merged((run for own in runs.values() for run in own), most=self._arguments["history_length"])
             archive.add_text("history.txt", "\n".join([*_history.lines(archive.redacted(records)), ""]))
         elif not results:
-            archive.lacks("history", "no master and no member of etcd has answered")
+            archive.lacks("history", "no master and no etcd member has answered")
 
     def _secrets(self) -> Iterator[str]:
         """Those of the environment, of pki, and of the variables of all hosts. Expressions are evaluated only for hosts whose text is in the archive."""

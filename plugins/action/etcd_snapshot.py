@@ -62,5 +62,5 @@ class ActionModule(_host_action.HostAction):
 def _inventory_folder_error(folder: str) -> str:
     return (
         f"Nothing was saved. Ansible reads the files in {folder} as inventory, and a snapshot comes from a host: its content could run commands on the control "
-        "node. Name the inventory by its file, as in -i inventory/hosts.yml, or set etcd_snapshot_destination to a folder outside of the inventory."
+        "node. Name the inventory by its file, as in -i inventory/hosts.yml, or set etcd_snapshot_destination to a directory outside of the inventory."
     )

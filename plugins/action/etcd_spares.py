@@ -37,7 +37,7 @@ def _problem(observed: Observation, *, host: Host, data: str, fresh: bool) -> st
     if not fresh:
         return ""
     if observed["probes"].get(data) == "filled":
-        return f"it holds data of etcd in {data}: rename that directory, or reset the host"
+        return f"it holds etcd data in {data}: rename that directory, or reset the host"
     return next((one.text for one in _system_checks.of_spare(host, observed)), "")
 
 

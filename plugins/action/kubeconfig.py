@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _kubeconfig, _x509
 
 AUTHORITY = "kubernetes"
-OTHER_CLUSTER = "{path} was for another cluster, at {server}. Its content is kept as {backup}. Give each cluster a folder of its own."
+OTHER_CLUSTER = "{path} was for another cluster, at {server}. Its content is kept as {backup}. Give each cluster a directory of its own."
 ARGUMENT_SPEC: dict[str, Any] = {
     "path": {"type": "path", "required": True},
     "server": {"type": "str", "required": True},

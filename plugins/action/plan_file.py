@@ -51,7 +51,7 @@ class Pipeline:
         for path in self._paths(OUTPUTS).values():
             # A link or a device, such as /dev/stdout, would be replaced.
             if not os.path.isdir(os.path.dirname(path)) or os.path.islink(path) or (os.path.exists(path) and not os.path.isfile(path)):
-                raise _base.Refused(f"The plan cannot be written to {path}. Name a regular file in a folder that exists.")
+                raise _base.Refused(f"The plan cannot be written to {path}. Name a regular file in a directory that exists.")
             # If this run fails, a pipeline must not find the plan of an earlier one.
             _local.remove(path)
         if self._settings["approved"]:

@@ -52,7 +52,7 @@ class ActionModule(_base.LocalAction):
             if parts and not self._task.check_mode:
                 state.send()
         except _client.RemoteError as error:
-            message = f"{error} {state.folder} has changes that the remote lacks. Keep this folder, and run the playbook from there again."
+            message = f"{error} {state.folder} has changes that the backup storage lacks. Keep this directory, and run the playbook from there again."
             if required == "all" or (required == "pki" and _state_plan.PKI in parts):
                 raise _base.Refused(message) from error
             return {"plan": [], "warnings": [message]}

@@ -65,7 +65,7 @@ class ActionModule(_base.LocalAction):
             raise _base.Refused(f"Nothing was {'changed' if arguments['state'] == 'checked' else 'stopped'}. {error}") from None
         newest = backups.newest_local() if arguments["snapshot"] == _backups.LATEST else None
         if newest and newest.name > path.name:
-            found["notes"].append(f"The control node has a newer snapshot than the remote: {newest}")
+            found["notes"].append(f"The control node has a newer snapshot than the backup storage: {newest}")
         del facts["problem"]
         return {**facts, **found, "snapshot": str(path), "minimum_revision": _snapshot_plan.revision_at(time.time())}
 

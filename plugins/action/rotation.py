@@ -45,7 +45,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
 }
 
 UNLINKED = (
-    "The new CA is not used yet, because the old CA of Kubernetes has not signed it: it may not, or its key is not here. So from now on, API servers would be "
+    "The new CA is not used yet, because the old Kubernetes CA has not signed it: it may not, or its key is not here. So from now on, API servers would be "
     "rejected by everybody who knows only the old CA. Restart all workloads that use the API, write new kubeconfigs for all users, and run this playbook again "
     "with -e rotate_ignore_outdated_clients=true"
 )

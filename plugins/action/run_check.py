@@ -17,7 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _host_plans, _model, _plan_file, _run_plan, _steps, _verify
 
 NEEDS = {
-    "etcd": "member of etcd",
+    "etcd": "etcd member",
     "hosts": "host of the cluster",
     "inventory": "host of the cluster",
     "localhost": "control node",

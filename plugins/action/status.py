@@ -162,7 +162,7 @@ def _write(report: Mapping[str, Any], directory: str, *, sources: Sequence[str])
     if _snapshot_files.is_read_as_inventory(directory, sources=sources):
         return (
             f"status.json and status.html were not written, because Ansible reads the files in {directory} as inventory. Add '^{os.path.basename(directory)}$' "
-            "to ignore_patterns in the section [inventory] of ansible.cfg, or set status_directory to a folder outside of the inventory."
+            "to ignore_patterns in the section [inventory] of ansible.cfg, or set status_directory to a directory outside of the inventory."
         )
     try:
         _local.make_private_directory(directory)

@@ -17,12 +17,12 @@ description:
 options:
   server:
     description:
-      - URL of the API server, as the host reaches it.
+      - API server URL, as the host reaches it.
     type: str
     default: https://127.0.0.1:6443
   ca:
     description:
-      - CA bundle on the host that verifies the certificate of the API server.
+      - CA bundle on the host that verifies the API server certificate.
       - By default the bundle of the control node.
     type: path
   pki_directory:
@@ -53,7 +53,7 @@ options:
         required: true
       trusted:
         description:
-          - CA bundle that verifies the certificate of the API server, as PEM. O(ca) takes precedence.
+          - CA bundle that verifies the API server certificate, as PEM. O(ca) takes precedence.
         type: str
         default: ''
   wait_part:

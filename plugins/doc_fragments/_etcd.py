@@ -13,7 +13,7 @@ class ModuleDocFragment:
 options:
   ca:
     description:
-      - CA bundle on the host that verifies the certificates of etcd.
+      - CA bundle on the host that verifies the etcd certificates.
     type: path
     default: /etc/etcd/pki/ca.crt
   certificate:
@@ -35,7 +35,7 @@ options:
     default: []
   etcdctl:
     description:
-      - Path of the program C(etcdctl) on the host.
+      - Path of the C(etcdctl) binary on the host.
     type: path
     default: etcdctl
   key:

@@ -22,7 +22,7 @@ options:
     required: true
   directory:
     description:
-      - The directory of the inventory.
+      - The inventory directory.
     type: str
     required: true
   advice:

@@ -32,7 +32,7 @@ options:
     required: true
   packages:
     description:
-      - The Debian package of each program that a node needs.
+      - The Debian package of each binary that a node needs.
     type: dict
     required: true
   networks:

@@ -15,7 +15,7 @@ positional: _input
 options:
   _input:
     description:
-      - URL of the API server.
+      - API server URL.
     type: str
     required: true
   user:

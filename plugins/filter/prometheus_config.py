@@ -10,7 +10,7 @@ short_description: Write the configuration with which Prometheus reads the metri
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Returns the content of C(prometheus.yml). It names the files C(ca.crt), C(client.crt), C(client.key) and C(rules.yml) in the same folder.
+  - Returns the content of C(prometheus.yml). It names the files C(ca.crt), C(client.crt), C(client.key) and C(rules.yml) in the same directory.
 positional: _input
 options:
   _input:

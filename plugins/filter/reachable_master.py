@@ -17,7 +17,7 @@ positional: _input, groups
 options:
   _input:
     description:
-      - The topology of the cluster.
+      - The cluster topology.
     type: dict
     required: true
   groups:

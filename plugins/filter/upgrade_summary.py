@@ -16,7 +16,7 @@ positional: _input, hostvars
 options:
   _input:
     description:
-      - The topology of the cluster.
+      - The cluster topology.
     type: dict
     required: true
   hostvars:

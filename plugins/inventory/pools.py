@@ -23,7 +23,7 @@ options:
     choices: [quorate.kubernetes.pools]
   kubeconfig:
     description:
-      - A kubeconfig that the collection has written, whose user may list nodes. A relative path starts at the folder of this file.
+      - A kubeconfig that the collection has written, whose user may list nodes. A relative path starts at the directory of this file.
     type: str
     default: admin.kubeconfig
 """

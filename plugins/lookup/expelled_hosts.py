@@ -11,7 +11,7 @@ version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
   - Returns the hosts of C(expelled_hosts.txt), and those that a master of this run refuses although that file lacks them.
-  - A denial of a master ends when the certificates of the host have expired, or when the CA of Kubernetes has been replaced since.
+  - A ban of a master ends when the certificates of the host have expired, or when the Kubernetes CA has been replaced since.
   - The playbooks of the collection use it. It needs the fact C(cluster_topology).
 options:
   _terms:

@@ -16,7 +16,7 @@ description:
 options:
   _terms:
     description:
-      - V(service_account_key) is the key that signs tokens of service accounts, as PEM.
+      - V(service_account_key) is the key that signs service account tokens, as PEM.
       - V(encryption_keys) is the list of keys that encrypt Secrets in etcd, each with C(name) and C(secret). The first one encrypts new data.
       - V(pool_authority_key) is the key with which the controller managers sign the certificates of the nodes of pools, as PEM.
     type: list

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: pool_approver_files
-short_description: List the files of the program pool-approver
+short_description: List the files of pool-approver
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
@@ -16,7 +16,7 @@ extends_documentation_fragment:
 options:
   _terms:
     description:
-      - The folder of the program on the host.
+      - The directory of the program on the host.
     type: list
     elements: str
     required: true

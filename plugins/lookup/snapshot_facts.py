@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: snapshot_facts
-short_description: Verify a snapshot of etcd on the control node
+short_description: Verify an etcd snapshot on the control node
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

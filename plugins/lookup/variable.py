@@ -17,13 +17,13 @@ extends_documentation_fragment:
 options:
   _terms:
     description:
-      - Names of variables. V(inventory_dir) is the folder of the inventory.
+      - Names of variables. V(inventory_dir) is the inventory directory.
     type: list
     elements: str
     required: true
   topology:
     description:
-      - The topology of the cluster. Some defaults are computed from it.
+      - The cluster topology. Some defaults are computed from it.
     type: dict
     required: true
 """

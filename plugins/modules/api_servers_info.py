@@ -20,7 +20,7 @@ extends_documentation_fragment:
 options:
   at_least:
     description:
-      - Minimum version of Kubernetes. The module fails if an API server runs an older minor version.
+      - Minimum Kubernetes version. The module fails if an API server runs an older minor version.
       - API servers that do not respond are ignored. O(certificate) and O(key) are needed, because reading the version can need authentication.
     type: str
   certificate:

@@ -7,14 +7,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: artifacts
-short_description: Install programs and image archives with pinned digests
+short_description: Install binaries and image archives with pinned checksums
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
   - Installs files from official releases, a mirror or a local directory. Each version has its own directory on the host. Older versions stay.
-  - A file is downloaded only if its digest is known from O(digests) or O(lock_file), or if O(accept_unpinned) names its package. A
-    file with another digest stops the play.
-  - The lock file pins the SHA-256 of each file. When a file is used for the first time, the module adds its SHA-256 to the lock file.
+  - A file is downloaded only if its checksum is known from O(digests) or O(lock_file), or if O(accept_unpinned) names its package. A
+    file with another checksum stops the play.
+  - The checksum file pins the SHA-256 of each file. When a file is used for the first time, the module adds its SHA-256 to the checksum file.
     This applies to files known from O(digests), accepted by O(accept_unpinned), or taken from a local directory.
   - A download is tried up to five times if it ends early, stalls, or gets a status such as 429 or 503. An incomplete file is never cached or pinned.
   - The control node downloads, verifies and compresses the files. It sends one bundle with the files that the host lacks.
@@ -28,7 +28,7 @@ attributes:
   check_mode:
     support: full
     details:
-      - Nothing is downloaded or sent, and the lock file is not written. The module only checks that the sources have the files,
+      - Nothing is downloaded or sent, and the checksum file is not written. The module only checks that the sources have the files,
         once for all hosts.
 options:
   packages:
@@ -66,7 +66,7 @@ options:
     default: /opt/quorate
   links:
     description:
-      - Directory on the host for links to the programs that users run. Those to plugins of CNI are in C(/opt/cni/bin). No links are made if it is empty.
+      - Directory on the host for links to the binaries that users run. Those to CNI plugins are in C(/opt/cni/bin). No links are made if it is empty.
       - Existing files that this collection did not create are not replaced.
     type: str
     default: /usr/local/bin
@@ -104,19 +104,19 @@ options:
     default: push
   lock_file:
     description:
-      - Path on the control node. Without a lock file, nothing is pinned after the first use.
+      - Path on the control node. Without a checksum file, nothing is pinned after the first use.
       - It has the format of C(sha256sum), so C(sha256sum --check) can verify a directory of artifacts with it.
       - In the directory of an inventory, give it a name that Ansible does not read as inventory, such as one that ends with C(.txt).
     type: path
   digests:
     description:
-      - File on the control node with the digests of official files, such as C(digests.txt) of the role P(quorate.kubernetes.artifacts#role).
+      - File on the control node with the checksums of official files, such as C(digests.txt) of the role P(quorate.kubernetes.artifacts#role).
       - Each line has a SHA-256 or SHA-512, two spaces and C(PACKAGE/VERSION/ARCHITECTURE/NAME), with the name of the official file.
       - Not used with O(source=directory).
     type: path
   accept_unpinned:
     description:
-      - Packages that may be downloaded although neither O(digests) nor O(lock_file) has the digests of their files.
+      - Packages that may be downloaded although neither O(digests) nor O(lock_file) has the checksums of their files.
       - The download needs HTTPS. If a checksum is published beside the file, the file must have it.
     type: list
     elements: str

@@ -11,7 +11,7 @@ short_description: Create the certificate authorities of a cluster on the contro
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Creates the authorities C(kubernetes), C(etcd) and C(front_proxy), the key that signs tokens of service accounts, and the key that
+  - Creates the authorities C(kubernetes), C(etcd) and C(front_proxy), the key that signs service account tokens, and the key that
     encrypts Secrets in etcd. Existing ones are used as they are.
   - The module runs on the control node. No host is contacted.
   - Each authority is a directory. C(ca.crt) holds the signing certificate, followed by its intermediates if there are any. C(ca.key) is
@@ -34,7 +34,7 @@ extends_documentation_fragment:
 options:
   allow_workspace:
     description:
-      - Whether to change O(pki_directory) in the workspace of a CI job or of AWX, although the cluster has no remote.
+      - Whether to change O(pki_directory) in the workspace of a CI job or of AWX, although the cluster has no backup storage.
     type: bool
     default: false
   pki_directory:

@@ -11,9 +11,9 @@ short_description: Check that the saved keys of a backup decrypt its snapshot
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Decrypts one value for each key that the snapshot needs, with the archive. The remote has to have the same keys.
+  - Decrypts one value for each key that the snapshot needs, with the archive. The backup storage has to have the same keys.
   - It does not use the keys in O(pki_directory), because a backup has to work without them.
-  - The remote is that of the fact C(cluster_topology). The task fails if it cannot be read. No host is contacted.
+  - The backup storage is that of the fact C(cluster_topology). The task fails if it cannot be read. No host is contacted.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action
@@ -50,7 +50,7 @@ options:
     default: ""
   settings:
     description:
-      - The options of a backend of rclone, as in C(cluster_remote_settings).
+      - The options of an rclone backend, as in C(cluster_remote_settings).
     type: dict
     default: {}
   snapshot:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: builtin
-short_description: Run a module of Ansible, and drop the facts that the host returns
+short_description: Run an Ansible module, and drop the facts that the host returns
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
@@ -47,7 +47,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Delete the keys of etcd
+- name: Delete the etcd keys
   quorate.kubernetes.builtin:
     module: file
     arguments:

@@ -21,7 +21,7 @@ extends_documentation_fragment:
 options:
   cluster_domain:
     description:
-      - Internal. The domain of the cluster, for O(symptoms). Without it DNS is not asked.
+      - Internal. The cluster domain, for O(symptoms). Without it DNS is not asked.
     type: str
     default: ""
   symptoms:
@@ -41,7 +41,7 @@ options:
     default: [nodes, leaders, risks]
   etcd_endpoints:
     description:
-      - Client URLs of etcd members, to read the state of etcd too.
+      - Client URLs of the etcd members, to read the state of etcd too.
       - The host has to be a member itself, because the module uses the client certificate C(/etc/etcd/pki/operator.crt).
     type: list
     elements: str
@@ -54,7 +54,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Read the state of the cluster
+- name: Read the cluster state
   quorate.kubernetes.cluster_info:
     servers:
       m1: https://192.0.2.11:6443
@@ -96,7 +96,7 @@ webhooks:
   type: list
   elements: str
 blocked_pods:
-  description: Pods that a disruption budget protects from eviction now, each with C(node), C(pod) and C(cause).
+  description: Pods that a PodDisruptionBudget protects from eviction now, each with C(node), C(pod) and C(cause).
   returned: with V(risks) in O(gather)
   type: list
   elements: dict

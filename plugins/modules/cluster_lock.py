@@ -11,11 +11,11 @@ short_description: Keep other runs from changing the cluster
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - The lock of a cluster is a claim on each master and member of etcd. It needs neither the API nor etcd.
+  - The run lock is a claim on each master and etcd member. It needs neither the API nor etcd.
   - A process of the control node renews each claim while the run lives, and stores the record of the run for the playbook C(history).
     A claim that is not renewed ends after 60 seconds.
   - A run that is limited to workers claims only these workers, on one host.
-  - Each host returns the records of the cluster. Outdated records on the control node are brought up to them, also in check mode.
+  - Each host returns the cluster records. Outdated records on the control node are brought up to them, also in check mode.
   - It never reports a change, because no claim outlasts its run. In check mode it claims nothing.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
@@ -35,9 +35,9 @@ options:
   state:
     description:
       - V(claimed) takes the claim on one host. It fails if another run holds it, but not if the host is unreachable.
-      - V(held) fails if the run has asked for the lock, and does not hold it on a majority of the hosts now.
+      - V(held) fails if the run has asked for the run lock, and does not hold it on a majority of the hosts now.
       - V(read) only reads the records of one host.
-      - V(released) stores the records of the cluster, records that the run has finished, and gives all claims back.
+      - V(released) stores the cluster records, records that the run has finished, and gives all claims back.
     type: str
     choices: [claimed, held, read, released]
     required: true
@@ -56,7 +56,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Check that this run still holds the lock
+- name: Check that this run still holds the run lock
   quorate.kubernetes.cluster_lock:
     state: held
 """

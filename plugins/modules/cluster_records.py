@@ -7,12 +7,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_records
-short_description: Store the records of a cluster on its masters and members of etcd
+short_description: Store the records of a cluster on its masters and etcd members
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - These are the replaced members, expelled hosts, found addresses and pinned digests, the stage of a rotation, and the times of the last backup and drill.
-  - They go to the hosts on which the run holds the lock. M(quorate.kubernetes.cluster_lock) reads them at the start of a run.
+  - These are the replaced members, expelled hosts, found addresses and pinned checksums, the stage of a rotation, and the times of the last backup and drill.
+  - They go to the hosts on which the run holds the run lock. M(quorate.kubernetes.cluster_lock) reads them at the start of a run.
   - It never reports a change, because the task that has changed a record does. In check mode it does nothing.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes

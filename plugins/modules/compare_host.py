@@ -11,7 +11,7 @@ short_description: Find out in one task whether a host has changes
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Compares the programs, certificates and components of a host with its observation, up to the first difference.
+  - Compares the binaries, certificates and components of a host with its observation, up to the first difference.
   - It evaluates the same tasks of the roles as the steps that compare, so that Ansible need not load these roles for a host without changes.
   - It only ever concludes that a host has no changes. In any doubt, and after any error, those steps compare the host.
 extends_documentation_fragment:
@@ -24,7 +24,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Compare programs, certificates and components
+- name: Compare binaries, certificates and components
   quorate.kubernetes.compare_host:
   register: comparison
 """

@@ -20,7 +20,7 @@ extends_documentation_fragment:
 options:
   action:
     description:
-      - Overrides the action of the host, such as C(join) for a new member of etcd. By default it follows from the components.
+      - Overrides the action of the host, such as C(join) for a new etcd member. By default it follows from the components.
     type: str
   also:
     description:

@@ -30,7 +30,7 @@ attributes:
 options:
   archive_directory:
     description:
-      - Directory on the control node with the archives of the CAs and keys. Not used if the cluster has a remote.
+      - Directory on the control node with the archives of the CAs and keys. Not used if the cluster has backup storage.
     type: path
     required: true
   archive_passphrase:
@@ -50,7 +50,7 @@ options:
     default: false
   pki_directory:
     description:
-      - Directory of the CAs on the control node. The archive has to have the same CAs. No key is taken from here.
+      - PKI directory on the control node. The archive has to have the same CAs. No key is taken from here.
     type: path
     required: true
   pki_passphrase:
@@ -60,18 +60,18 @@ options:
     default: ''
   remote_settings:
     description:
-      - Options of the backend of rclone, if the cluster has a remote.
+      - Options of the rclone backend, if the cluster has backup storage.
     type: dict
     default: {}
   snapshot:
     description:
-      - Path of a file on the control node. A relative one starts at the directory of the cluster.
-      - V(latest) is the newest snapshot of the remote. Without a remote it is the newest one in O(snapshot_directory).
+      - Path of a file on the control node. A relative one starts at the cluster directory.
+      - V(latest) is the newest snapshot of the backup storage. Without backup storage it is the newest one in O(snapshot_directory).
     type: str
     default: latest
   snapshot_directory:
     description:
-      - Directory on the control node with the snapshots. Not used if the cluster has a remote.
+      - Directory on the control node with the snapshots. Not used if the cluster has backup storage.
     type: path
     required: true
 """
@@ -88,7 +88,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 objects:
-  description: Number of the objects of Kubernetes in the snapshot.
+  description: Number of the Kubernetes objects in the snapshot.
   returned: success
   type: int
   sample: 1234
@@ -98,7 +98,7 @@ snapshot:
   type: str
   sample: 20261121T120000Z.db
 source:
-  description: The remote or the directory that has the snapshot.
+  description: The backup storage or the directory that has the snapshot.
   returned: when it was found
   type: str
 statement:

@@ -11,7 +11,7 @@ short_description: Manage users, roles and authentication of etcd
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Creates users and roles of etcd, and enables authentication.
+  - Creates etcd users and roles, and enables authentication.
   - Users have no password. etcd identifies a client by the common name of its certificate.
   - Without authentication, every client with a certificate of etcd's CA can read and write all keys, Secrets included.
   - The module works before and after authentication is enabled. It refuses to enable it if this host would then lose its access.
@@ -26,7 +26,7 @@ options:
     type: bool
   openssl:
     description:
-      - Path of the program C(openssl) on the host. The module reads the common name of O(certificate) with it.
+      - Path of the C(openssl) binary on the host. The module reads the common name of O(certificate) with it.
     type: path
     default: openssl
   roles:
@@ -213,7 +213,7 @@ class EtcdAccess:
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    with module.failing_on(_model.EtcdError, _access_plan.AccessError, _host.HostError, prefix="Setting users and roles of etcd failed"):
+    with module.failing_on(_model.EtcdError, _access_plan.AccessError, _host.HostError, prefix="Setting etcd users and roles failed"):
         access = EtcdAccess(module.params, check_mode=module.check_mode)
         if not module.check_mode:
             access.apply()

@@ -11,7 +11,7 @@ short_description: Restore a snapshot into a throwaway etcd, and read from it
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - The part of M(quorate.kubernetes.drill) that runs on a host of etcd.
+  - The part of M(quorate.kubernetes.drill) that runs on an etcd node.
   - The throwaway etcd has a private directory and a token of its own. It listens only on Unix sockets in this directory.
   - It runs on one core, with a low priority for CPU and I/O. If memory runs out, the kernel ends it first. It also ends with the module.
   - No value leaves the host, only digests.
@@ -38,12 +38,12 @@ options:
     default: /var/lib/quorate/drill
   etcdutl:
     description:
-      - Path of the program C(etcdutl) on the host. If it is a link, C(etcd) has to be beside its target, and otherwise beside itself.
+      - Path of the C(etcdutl) binary on the host. If it is a link, C(etcd) has to be beside its target, and otherwise beside itself.
     type: path
     default: etcdutl
   names:
     description:
-      - With O(state=drilled), the keys of etcd whose values are read.
+      - With O(state=drilled), the etcd keys whose values are read.
     type: list
     elements: str
     default: []
@@ -84,7 +84,7 @@ digests:
   type: dict
   sample: {/registry/secrets/shop/database: 9f86d0...}
 objects:
-  description: Number of the objects of Kubernetes in the throwaway etcd.
+  description: Number of the Kubernetes objects in the throwaway etcd.
   returned: with O(state=drilled), outside check mode
   type: int
   sample: 1234
@@ -196,7 +196,7 @@ class ThrowawayEtcd:
         etcdutl = shutil.which(self._params["etcdutl"], path=f"{os.environ.get('PATH', '')}:{_host.SEARCH_PATH}")
         etcd = os.path.join(os.path.dirname(os.path.realpath(etcdutl)), "etcd") if etcdutl else ""
         if not os.path.exists(etcd):
-            raise _host.HostError("This host lacks the programs of etcd. Run site, or choose another member with --limit.")
+            raise _host.HostError("This host lacks the etcd binaries. Run site, or choose another member with --limit.")
         return etcd
 
     def restore(self) -> int:

@@ -31,7 +31,7 @@ options:
     default: 0
   directory:
     description:
-      - Directory of the inventory.
+      - Inventory directory.
     type: path
     required: true
   events_views:
@@ -107,7 +107,7 @@ options:
       - V(finished) records that all steps are done. Until then V(decided) returns V(heal), also if the spare already votes.
       - V(rejoining) and V(rejoined) record the beginning and the end of an attempt to let members with damaged data join again.
       - V(cancelled) decides again, and removes replacements from the record whose old members are running again.
-      - All states but V(decided) write files. First take the lock of the inventory with M(quorate.kubernetes.topology).
+      - All states but V(decided) write files. First take the run lock with M(quorate.kubernetes.topology).
       - Before V(cancelled), query the members after you have the lock. Otherwise the record of a replacement that is still running could be lost.
       - V(forgotten) is the deprecated name of V(cancelled).
     type: str
@@ -115,7 +115,7 @@ options:
     default: decided
   version:
     description:
-      - Version of etcd that a spare would install. A member is replaced only if a running member has the same minor version.
+      - etcd version that a spare would install. A member is replaced only if a running member has the same minor version.
     type: str
     default: ""
   views:

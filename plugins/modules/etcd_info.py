@@ -40,7 +40,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Read the members of etcd
+- name: Read the etcd members
   quorate.kubernetes.etcd_info:
     endpoints: [https://192.0.2.11:2379, https://192.0.2.12:2379, https://192.0.2.13:2379]
   register: etcd
@@ -88,7 +88,7 @@ members:
     raft_index: {description: Its Raft index, returned: always, type: int}
     storage_version: {description: Storage version of its data, returned: always, type: str}
     term: {description: Its Raft term, returned: always, type: int}
-    version: {description: Version of etcd that it runs, returned: always, type: str}
+    version: {description: etcd version that it runs, returned: always, type: str}
 quorum:
   description: Number of voters, healthy voters and learners, the quorum, and how many more voters may fail.
   returned: when the cluster responded

@@ -91,7 +91,7 @@ plan:
   type: list
   elements: str
 cluster:
-  description: State of the cluster after the task, as M(quorate.kubernetes.etcd_info) returns it.
+  description: Cluster state after the task, as M(quorate.kubernetes.etcd_info) returns it.
   returned: always
   type: dict
 """

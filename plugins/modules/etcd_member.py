@@ -11,10 +11,10 @@ short_description: Add, promote or remove a member of an etcd cluster
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Changes the member list of etcd, one change at a time. Each change is made only while quorum is safe.
+  - Changes the etcd member list, one change at a time. Each change is made only while quorum is safe.
   - A host joins in three steps. O(state=learner) adds it as a learner. Then start etcd on the host. O(state=present) promotes it to a voter as
     soon as it has caught up.
-  - Each step starts from the current state of the cluster. So the next run continues an interrupted one, and removes what it left behind.
+  - Each step starts from the current cluster state. So the next run continues an interrupted one, and removes what it left behind.
   - If a host is in the member list but has lost its data, it is removed and added again. It is never started without its data.
   - Data that does not belong to a member of the cluster is backed up on the host, never deleted.
   - After a change, etcd refuses the next one until a quorum has been connected for 5 seconds. The module waits for that.
@@ -107,7 +107,7 @@ options:
     default: 120
   unit:
     description:
-      - The systemd unit of etcd on this host. Empty if there is none.
+      - The etcd systemd unit on this host. Empty if there is none.
       - With O(state=learner), the unit is stopped if it runs without data, or with data that does not belong to a member.
     type: str
     default: etcd.service
@@ -159,7 +159,7 @@ data_moved_to:
   returned: when data was backed up
   type: str
 cluster:
-  description: State of the cluster after the task, as M(quorate.kubernetes.etcd_info) returns it.
+  description: Cluster state after the task, as M(quorate.kubernetes.etcd_info) returns it.
   returned: always
   type: dict
 """

@@ -12,7 +12,7 @@ version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
   - Checks the running cluster before a member is stopped, removed or added, and after it was started again.
-  - The voters come from the member list of etcd, not from the inventory. The module checks the health of each member directly.
+  - The voters come from the etcd member list, not from the inventory. The module checks the health of each member directly.
   - The module fails if the action is not safe. The message names the members and shows how quorum was computed.
   - It changes nothing, except that O(transfer_leadership) moves the leadership.
 extends_documentation_fragment:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_snapshot
-short_description: Save, verify and restore snapshots of etcd
+short_description: Save, verify and restore etcd snapshots
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
@@ -30,7 +30,7 @@ attributes:
 options:
   data_directory:
     description:
-      - Data directory of etcd on this host. With O(state=restored), the default is C(/var/lib/etcd).
+      - etcd data directory on this host. With O(state=restored), the default is C(/var/lib/etcd).
       - With O(state=verified), the module also checks that this directory has room for a restore. So you know it before you stop anything.
     type: path
   destination:
@@ -45,7 +45,7 @@ options:
     default: 0
   etcdutl:
     description:
-      - Path of the program C(etcdutl) on the host.
+      - Path of the C(etcdutl) binary on the host.
     type: path
     default: etcdutl
   group:
@@ -113,7 +113,7 @@ options:
     type: str
   unit:
     description:
-      - The systemd unit of etcd on this host. With O(state=restored), it must be stopped. Empty if there is none.
+      - The etcd systemd unit on this host. With O(state=restored), it must be stopped. Empty if there is none.
     type: str
     default: etcd.service
 """
@@ -278,7 +278,7 @@ class EtcdSnapshot:
         if free < needed:
             raise _snapshot_plan.SnapshotError(
                 f"it is saved, but {folder} has {free >> 20} MiB left for the copy that is sent to the control node, which needs {needed >> 20} MiB. "
-                "Make room, or set ansible_remote_tmp to a folder with more."
+                "Make room, or set ansible_remote_tmp to a directory with more."
             )
         owner = os.stat(folder)
         with open(os.open(target, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o600), "wb") as copy:

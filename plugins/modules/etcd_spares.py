@@ -12,7 +12,7 @@ version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
   - A spare is a host of the inventory group C(etcd_spares). It runs no etcd until it replaces a dead member.
-  - Chooses a spare for each dead member. The spare must be reachable and have no data of etcd. Spares in the same zone are preferred.
+  - Chooses a spare for each dead member. The spare must be reachable and have no etcd data. Spares in the same zone are preferred.
   - If an earlier run has already chosen a spare, that one is used again, unless it is dead, too.
   - The module fails if there are not enough spares.
   - Needs the facts C(cluster_topology) and C(host_observation).

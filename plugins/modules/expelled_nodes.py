@@ -14,7 +14,7 @@ description:
   - The module does not revoke access. Configure the API servers to deny the nodes first, with P(quorate.kubernetes.authorization_config#filter).
   - The module waits until each running API server denies the users of the nodes. For this test, the control node signs certificates for the same users.
   - Then it deletes the Node objects, their pods and their certificate signing requests. The nodes are not contacted, and pods get no grace period.
-  - The tokens of service accounts become invalid together with the pods that they were issued for.
+  - The service account tokens become invalid together with the pods that they were issued for.
   - Returns the Secrets that the pods had access to, and what has to be rotated.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes

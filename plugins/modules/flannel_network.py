@@ -7,11 +7,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: flannel_network
-short_description: Store the network configuration of flannel in etcd
+short_description: Store the flannel network configuration in etcd
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Stores the network configuration of flannel in etcd, if it is missing there or differs.
+  - Stores the flannel network configuration in etcd, if it is missing there or differs.
   - Networks, subnet size and backend type cannot be changed while pods run, and the range of subnets cannot become smaller. The module refuses such
     changes without O(force).
 extends_documentation_fragment:
@@ -21,7 +21,7 @@ extends_documentation_fragment:
 options:
   config:
     description:
-      - The configuration of flannel, such as C(Network) and C(Backend).
+      - The flannel configuration, such as C(Network) and C(Backend).
     type: dict
     required: true
   force:

@@ -25,7 +25,7 @@ extends_documentation_fragment:
 options:
   commands:
     description:
-      - Programs to look up in the search path.
+      - Commands to look up in the search path.
     type: list
     elements: str
     default: []
@@ -44,11 +44,11 @@ options:
     default: []
   programs_directory:
     description:
-      - Directory of the programs. The module checks whether all users can run programs there.
+      - Directory of the binaries. The module checks whether all users can run them.
     type: path
   probe_network:
     description:
-      - Whether a node connects to up to 16 other nodes through the tunnel of flannel, also from the network of some of its pods.
+      - Whether a node connects to up to 16 other nodes through the flannel tunnel, also from the network of some of its pods.
       - This takes 3 seconds if one does not answer.
     type: bool
     default: false
@@ -114,16 +114,16 @@ options:
         type: str
       server:
         description:
-          - URL of the API server, as the host reaches it.
+          - API server URL, as the host reaches it.
         type: str
   objects_server:
     description:
-      - URL of the API server for checking objects that were applied from this host with O(quorate.kubernetes.manifests#module:record).
+      - API server URL for checking objects that were applied from this host with O(quorate.kubernetes.manifests#module:record).
       - The host reads them with the client certificate of its controller manager, which may list all objects.
     type: str
   etcd_directory:
     description:
-      - Data directory of etcd, if the host should be an etcd member. The module then reads the health of a running member.
+      - etcd data directory, if the host should be an etcd member. The module then reads the health of a running member.
       - A host whose member has quorum joins the group C(etcd_with_quorum).
     type: path
   etcd_events_directory:
@@ -203,7 +203,7 @@ ansible_facts:
           returned: always
           type: float
         commands:
-          description: Path of each program in O(commands). Null if it is not installed.
+          description: Path of each binary in O(commands). Null if it is not installed.
           returned: always
           type: dict
           sample: {conntrack: /usr/sbin/conntrack, haproxy: null}
@@ -283,7 +283,7 @@ ansible_facts:
           returned: always
           type: dict
         missing_artifacts:
-          description: Paths of installed programs that no longer exist.
+          description: Paths of installed binaries that no longer exist.
           returned: always
           type: list
           elements: str

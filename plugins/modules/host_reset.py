@@ -11,7 +11,7 @@ short_description: Remove everything that the collection installed on a host
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Stops and removes the components, and ends all pods. Then it removes programs, configuration, keys, certificates, users, mounts, network
+  - Stops and removes the components, and ends all pods. Then it removes binaries, configuration, keys, certificates, users, mounts, network
     interfaces and firewall rules.
   - The records below C(/var/lib/quorate) say what to remove. They are deleted last. A host without records is not changed.
   - If a reset was interrupted, the next one finishes it.

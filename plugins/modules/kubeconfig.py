@@ -41,7 +41,7 @@ options:
     default: {}
   cluster_name:
     description:
-      - Name of the cluster in the file.
+      - Cluster name in the file.
     type: str
     default: kubernetes
   common_name:

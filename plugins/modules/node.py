@@ -13,7 +13,7 @@ author: quorate.kubernetes contributors (@quorate)
 description:
   - Changes the Node objects of the cluster. Run it on any host that reaches an API server, not on the node itself.
   - It needs one remote execution for any number of nodes. Only a long wait needs a few more.
-  - Draining uses the eviction API, so disruption budgets are respected. If a budget blocks an eviction, it is retried until O(wait_timeout).
+  - Draining uses the eviction API, so PodDisruptionBudgets are respected. If a budget blocks an eviction, it is retried until O(wait_timeout).
   - Draining, cordoning and uncordoning also outlast transient errors until then, such as a webhook that is down or an API server that restarts.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
@@ -121,7 +121,7 @@ options:
     default: 0
   wait_timeout:
     description:
-      - Seconds to wait for all nodes together. This includes the eviction of pods.
+      - Seconds to wait for all nodes together. This includes the pod eviction.
     type: int
     default: 300
   cordoned_by:
@@ -222,7 +222,7 @@ stayed:
   type: list
   elements: str
 blocked:
-  description: Pods in RV(evicted) whose eviction a disruption budget would block now, and why.
+  description: Pods in RV(evicted) whose eviction a PodDisruptionBudget would block now, and why.
   returned: when O(state=drained) in check mode
   type: list
   elements: str

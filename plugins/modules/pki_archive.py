@@ -11,7 +11,7 @@ short_description: Back up the authorities and keys of the control node in an en
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Saves the whole directory of the authorities. A snapshot of etcd is useless without the keys that encrypt its Secrets. A cluster cannot be
+  - Saves the whole directory of the authorities. An etcd snapshot is useless without the keys that encrypt its Secrets. A cluster cannot be
     repaired without its authorities.
   - The archive is a compressed tar archive in the format of C(ansible-vault). Only its owner can read it.
   - The module reads the new archive back and compares it before it deletes older ones.

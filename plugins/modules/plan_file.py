@@ -25,7 +25,7 @@ attributes:
 options:
   pki_directory:
     description:
-      - Folder of the keys of the cluster. The key for the digests in a plan is derived from one of them.
+      - Directory of the keys of the cluster. The key for the digests in a plan is derived from one of them.
     type: path
     required: true
   pki_passphrase:

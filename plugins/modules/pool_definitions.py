@@ -11,7 +11,7 @@ short_description: Publish what the machines of pools need to join
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Renders the components of a worker for each pool of C(cluster_topology), and finds the URLs and digests of its programs.
+  - Renders the components of a worker for each pool of C(cluster_topology), and finds the URLs and checksums of its binaries.
   - Applies them to the cluster with the agent, the token of each pool, and the settings of the approver.
   - New machines get this revision at once. M(quorate.kubernetes.pool_nodes) releases it to the others.
 extends_documentation_fragment:
@@ -28,7 +28,7 @@ options:
     type: int
     default: 7
   flannel_prefix:
-    description: The start of the annotations of flannel.
+    description: The start of the flannel annotations.
     type: str
     default: flannel.alpha.coreos.com/
   forget_after:
@@ -53,7 +53,7 @@ options:
     type: str
     default: ""
   server:
-    description: URL of the API server, as the host reaches it.
+    description: API server URL, as the host reaches it.
     type: str
     default: https://127.0.0.1:6443
 """

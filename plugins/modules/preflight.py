@@ -12,10 +12,10 @@ version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
   - Checks the facts C(cluster_topology) and C(host_observation) before anything is changed. It fails with the errors of all hosts of the play.
-  - A host needs a supported architecture, Python, a correct clock, free space and kernel features. It must not run the same programs from another
+  - A host needs a supported architecture, Python, a correct clock, free space and kernel features. It must not run the same binaries from another
     source.
   - Some settings cannot change in an existing cluster. They are compared with the copy that each node has.
-  - If the running versions differ from the wanted ones, the version skew policy of Kubernetes and the upgrade rules of etcd are applied. Versions
+  - If the running versions differ from the wanted ones, the version skew policy of Kubernetes and the etcd upgrade rules are applied. Versions
     and health of hosts outside of the run come from C(upgrade_cluster) and C(etcd_cluster), if they are registered. These are results of
     M(quorate.kubernetes.cluster_info) and M(quorate.kubernetes.etcd_info).
 extends_documentation_fragment:
@@ -25,18 +25,18 @@ extends_documentation_fragment:
 options:
   restores:
     description:
-      - Whether the run restores a snapshot. The directories of etcd may change then.
+      - Whether the run restores a snapshot. The etcd directories may change then.
     type: bool
     default: false
   flannel_network:
     description:
-      - The wanted network configuration of flannel. Running pods do not survive some changes of it.
+      - The wanted flannel network configuration. Running pods do not survive some changes of it.
       - It is compared with C(/etc/kubernetes/flanneld/net-conf.json), which exists if flannel gets its subnets from Kubernetes.
     type: dict
     default: {}
   minor:
     description:
-      - Whether the run may change the minor version of Kubernetes or etcd.
+      - Whether the run may change the Kubernetes or etcd minor version.
     type: bool
     default: false
 seealso:

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: remote_snapshot
-short_description: Send a snapshot of etcd to a remote, or fetch the latest one
+short_description: Send an etcd snapshot to backup storage, or fetch the latest one
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - A snapshot is read back before it gets its name on the remote. Only then are older ones deleted. No host is contacted.
+  - A snapshot is read back before it gets its name in the backup storage. Only then are older ones deleted. No host is contacted.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action
@@ -21,22 +21,22 @@ requirements:
 options:
   keep:
     description:
-      - Number of snapshots to keep on the remote. V(0) keeps all.
+      - Number of snapshots to keep in the backup storage. V(0) keeps all.
     type: int
     default: 0
   path:
     description:
-      - On the control node, the snapshot to send, or the folder for the fetched one.
+      - On the control node, the snapshot to send, or the directory for the fetched one.
     type: path
     required: true
   remote:
     description:
-      - The folder on the remote, as in C(cluster_remote).
+      - The directory in the backup storage, as in C(cluster_remote).
     type: str
     required: true
   settings:
     description:
-      - The options of a backend of rclone, as in C(cluster_remote_settings).
+      - The options of an rclone backend, as in C(cluster_remote_settings).
     type: dict
     default: {}
   state:
@@ -48,7 +48,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Send a snapshot to a mounted folder
+- name: Send a snapshot to a mounted directory
   quorate.kubernetes.remote_snapshot:
     path: /srv/inventory/snapshots/20261121T120000Z.db
     remote: /mnt/backups/production

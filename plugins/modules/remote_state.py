@@ -7,13 +7,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: remote_state
-short_description: Keep the CAs, keys and records of a cluster on its remote
+short_description: Keep the CAs, keys and records of a cluster in the backup storage
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
   - Sends them as a new encrypted archive, if this control node has changed them. M(quorate.kubernetes.topology) fetches them.
-  - Changed CAs and keys are sent only after masters have confirmed them. Older ones than the remote has also need C(restore_older_keys).
-  - The remote is that of the fact C(cluster_topology). No host is contacted.
+  - Changed CAs and keys are sent only after masters have confirmed them. Older ones than the backup storage has also need C(restore_older_keys).
+  - The backup storage is that of the fact C(cluster_topology). No host is contacted.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action
@@ -33,7 +33,7 @@ options:
     required: true
   pki_passphrase:
     description:
-      - Passphrase of the keys in O(pki_directory), to compare their generations with those on the remote.
+      - Passphrase of the keys in O(pki_directory), to compare their generations with those in the backup storage.
     type: str
     default: ""
   required:
@@ -44,7 +44,7 @@ options:
     default: all
   settings:
     description:
-      - The options of a backend of rclone, as in C(cluster_remote_settings).
+      - The options of an rclone backend, as in C(cluster_remote_settings).
     type: dict
     default: {}
 """

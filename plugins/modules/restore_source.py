@@ -7,11 +7,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: restore_source
-short_description: Check that a snapshot of etcd can be restored, and fit it to the current keys
+short_description: Check that an etcd snapshot can be restored, and fit it to the current keys
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Verifies a snapshot on the control node, and finds the keys that decrypt its values, in O(pki_directory), in archives and on the remote.
+  - Verifies a snapshot on the control node, and finds the keys that decrypt its values, in O(pki_directory), in archives and in the backup storage.
   - Fails if a key is missing, or if the CAs, keys or tokens of the control node are older than those of the snapshot. No host is contacted.
   - The snapshot itself is never changed.
 extends_documentation_fragment:
@@ -31,12 +31,12 @@ options:
     default: {}
   archive_directory:
     description:
-      - Folder of the archives of O(pki_directory). Those beside the snapshot are searched too.
+      - Directory of the archives of O(pki_directory). Those beside the snapshot are searched too.
     type: path
     required: true
   archive_passphrase:
     description:
-      - Opens these archives, and those of the remote.
+      - Opens these archives, and those of the backup storage.
     type: str
     default: ""
   encrypted_resources:
@@ -68,18 +68,18 @@ options:
     default: ""
   remote_settings:
     description:
-      - The options of a backend of rclone, as in C(cluster_remote_settings).
+      - The options of an rclone backend, as in C(cluster_remote_settings).
     type: dict
     default: {}
   snapshot:
     description:
-      - Path of the snapshot, which may be relative to the folder of the cluster.
-      - V(latest) is the newest one of the remote, or without a remote the newest one in O(snapshot_directory).
+      - Path of the snapshot, which may be relative to the cluster directory.
+      - V(latest) is the newest one of the backup storage, or without backup storage the newest one in O(snapshot_directory).
     type: str
     required: true
   snapshot_directory:
     description:
-      - Folder of the snapshots on the control node.
+      - Directory of the snapshots on the control node.
     type: path
     required: true
   state:

@@ -29,7 +29,7 @@ attributes:
   idempotent: {support: full}
 options:
   domain:
-    description: The domain of the cluster.
+    description: The cluster domain.
     type: str
     required: true
   managed:
@@ -96,7 +96,7 @@ FOLLOW_SECONDS = 1.5
 """For a server to see a new Service."""
 POLL_SECONDS = 0.5
 NO_SERVER = "the Service kube-dns has no ready endpoint"
-REPLACING = "a new pod of CoreDNS is not ready"
+REPLACING = "a new CoreDNS pod is not ready"
 REMEDY = "etcd is restored, so do not run restore again. Look at the pods with 'kubectl get pods --namespace=kube-system', and then run the playbook site."
 
 

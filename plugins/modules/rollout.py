@@ -17,11 +17,11 @@ deprecated:
 description:
   - Reads the plans that M(quorate.kubernetes.component_plan) returned. They must be registered as C(etcd_plan), C(masters_plan) and
     C(workers_plan). The result of M(quorate.kubernetes.reboot_plan) must be registered as C(reboot_plan).
-  - Reads the leader of etcd from C(etcd_cluster), the registered result of M(quorate.kubernetes.etcd_info). Reads the leaders of the controllers
+  - Reads the etcd leader from C(etcd_cluster), the registered result of M(quorate.kubernetes.etcd_info). Reads the leaders of the controllers
     from C(upgrade_cluster) or C(masters_cluster), a registered result of M(quorate.kubernetes.cluster_info).
   - Needs the facts C(cluster_topology) and C(host_observation).
   - Hosts that are down come first, and leaders last. Hosts without a restart are not part of the order, except members that join etcd.
-  - Masters and hosts of etcd reboot one at a time, then the workers in batches.
+  - Masters and etcd nodes reboot one at a time, then the workers in batches.
   - The module prints the order. Add the hosts to groups in this order for the plays that follow.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module

@@ -33,7 +33,7 @@ extends_documentation_fragment:
 options:
   allow_workspace:
     description:
-      - Whether to change O(pki_directory) in the workspace of a CI job or of AWX, although the cluster has no remote.
+      - Whether to change O(pki_directory) in the workspace of a CI job or of AWX, although the cluster has no backup storage.
     type: bool
     default: false
   accept_downtime:
@@ -49,7 +49,7 @@ options:
     default: 3650
   ignore_outdated_clients:
     description:
-      - With O(stage=use), use the new CA of Kubernetes even if the old one has not signed it. API servers then reject clients that know only the old one.
+      - With O(stage=use), use the new Kubernetes CA even if the old one has not signed it. API servers then reject clients that know only the old one.
       - Without it, the module fails in this case.
     type: bool
     default: false
@@ -61,8 +61,8 @@ options:
     default: ecdsa-p256
   names:
     description:
-      - What is rotated. V(kubernetes), V(etcd) and V(front_proxy) are authorities. V(service_account) is the key that signs tokens of service
-        accounts. V(encryption) is the key that encrypts Secrets in etcd.
+      - What is rotated. V(kubernetes), V(etcd) and V(front_proxy) are authorities. V(service_account) is the key that signs service account
+        tokens. V(encryption) is the key that encrypts Secrets in etcd.
     type: list
     elements: str
     choices: [kubernetes, etcd, front_proxy, service_account, encryption]
@@ -129,7 +129,7 @@ behind:
   type: dict
   sample: {m2: [etcd runs with other files]}
 downtime:
-  description: Whether etcd and all API servers have to be stopped, because they run with a dropped CA of etcd that cannot sign the current one.
+  description: Whether etcd and all API servers have to be stopped, because they run with a dropped etcd CA that cannot sign the current one.
   returned: success, except with O(stage=end)
   type: bool
 expired:

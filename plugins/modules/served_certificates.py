@@ -7,13 +7,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: served_certificates
-short_description: Wait until programs use their renewed certificates
+short_description: Wait until components use their renewed certificates
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Connects to TLS ports and compares the certificate that the program sends with its file on the host.
-  - Programs of Kubernetes and etcd read a renewed certificate without a restart, some of them up to a minute later.
-  - The module fails if a program still sends another certificate after O(wait), or does not answer.
+  - Connects to TLS ports and compares the certificate that the component serves with its file on the host.
+  - Components of Kubernetes and etcd read a renewed certificate without a restart, some of them up to a minute later.
+  - The module fails if a component still serves another certificate after O(wait), or does not answer.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
   - quorate.kubernetes._internal
@@ -39,7 +39,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 outdated:
-  description: Ports whose program does not use the certificate in its file, each with the reason. Empty if all do.
+  description: Ports whose component does not use the certificate in its file, each with the reason. Empty if all do.
   returned: always
   type: dict
   sample: {"127.0.0.1:6443": "it sends another certificate than /etc/kubernetes/kube-apiserver/serving.crt"}
@@ -90,7 +90,7 @@ def main() -> None:
     left = outdated(ports)
     if left and not module.check_mode:
         reasons = "; ".join(f"{port}: {reason}" for port, reason in left.items())
-        module.fail_json(msg=f"Not every program on this host uses its current certificate. {reasons}. Restart its unit.", outdated=left)
+        module.fail_json(msg=f"Not every component on this host uses its current certificate. {reasons}. Restart its unit.", outdated=left)
     module.exit_json(changed=False, outdated=left)
 
 

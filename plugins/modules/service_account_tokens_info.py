@@ -11,7 +11,7 @@ short_description: Find out how long tokens of a former signing key are used
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - API servers must accept the former key for tokens of service accounts until all its tokens have expired.
+  - API servers must accept the former key for service account tokens until all its tokens have expired.
   - The module returns how long tokens are valid. This follows from the flags of the API servers, and from the tokens that pods ask for.
   - It also lists the Secrets of the type C(kubernetes.io/service-account-token) whose token another key signed. Such tokens never expire.
   - Tokens that somebody got with C(kubectl create token) are stored nowhere. Their validity is only limited by the flag

@@ -32,7 +32,7 @@ attributes:
 options:
   image:
     description:
-      - An image of CoreDNS, which all pods of the test run.
+      - A CoreDNS image, which all pods of the test run.
     type: str
     required: true
   sample:
@@ -79,7 +79,7 @@ options:
     type: dict
   domain:
     description:
-      - DNS domain of the cluster. Set by the action plugin.
+      - Cluster DNS domain. Set by the action plugin.
     type: str
 """
 

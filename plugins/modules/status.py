@@ -22,12 +22,12 @@ extends_documentation_fragment:
 options:
   backup_days:
     description:
-      - Days after which the last snapshot of etcd is too old.
+      - Days after which the last etcd snapshot is too old.
     type: int
     default: 7
   backup_directory:
     description:
-      - Directory on the control node with snapshots of etcd.
+      - Directory on the control node with etcd snapshots.
     type: path
   begun:
     description:
@@ -79,7 +79,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Report the state of the cluster
+- name: Report the cluster state
   quorate.kubernetes.status:
     pki_directory: "{{ inventory_dir }}/pki"
   run_once: true

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: topology
-short_description: Check the inventory and compute the topology of the cluster
+short_description: Check the inventory and compute the cluster topology
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Checks the groups, hosts and variables of the whole inventory and computes the topology of the cluster.
+  - Checks the groups, hosts and variables of the whole inventory and computes the cluster topology.
   - Always reads all hosts of the groups C(masters), C(workers), C(etcd) and C(etcd_spares), regardless of the play and of C(--limit).
   - Checks the name, type and choices of each variable that a role of the collection declares in C(meta/argument_specs.yml).
   - Checks that templates and directories on the control node exist if variables refer to them.
@@ -33,7 +33,7 @@ options:
     default: []
   addresses:
     description:
-      - Addresses that this run has found, by host. They are added to C(node_addresses.txt) next to the inventory, if the module takes the lock.
+      - Addresses that this run has found, by host. They are added to C(node_addresses.txt) next to the inventory, if the module takes the run lock.
     type: dict
     default: {}
   expelled:
@@ -44,12 +44,12 @@ options:
     default: []
   installs:
     description:
-      - Whether this run installs programs. The module then checks that their source directory exists.
+      - Whether this run installs binaries. The module then checks that their source directory exists.
     type: bool
     default: false
   lock:
     description:
-      - Whether to take the lock that prevents two runs on the same inventory. It is never taken in check mode.
+      - Whether to take the run lock that prevents two runs on the same inventory. It is never taken in check mode.
     type: bool
     default: true
   manifests:
@@ -59,7 +59,7 @@ options:
     default: true
   needs_addresses:
     description:
-      - Whether to fail if the address of a master or of a member of etcd is not known yet.
+      - Whether to fail if the address of a master or of an etcd member is not known yet.
     type: bool
     default: false
   playbook:
@@ -85,16 +85,16 @@ options:
         type: bool
         default: false
       keeps_etcd:
-        description: Whether it leaves the members of etcd as they are.
+        description: Whether it leaves the etcd members as they are.
         type: bool
         default: false
       replaces_etcd:
-        description: Whether it replaces the data of etcd, so that it does not matter which data the members have.
+        description: Whether it replaces the etcd data, so that it does not matter which data the members have.
         type: bool
         default: false
   provisional:
     description:
-      - Whether the run reads the records of the cluster next. It then computes the topology again if O(needs_addresses) is not met.
+      - Whether the run reads the cluster records next. It then computes the topology again if O(needs_addresses) is not met.
     type: bool
     default: false
   replaced:
@@ -139,12 +139,12 @@ topology:
   type: dict
   contains:
     name:
-      description: Name of the cluster.
+      description: Cluster name.
       returned: success
       type: str
       sample: kubernetes
     domain:
-      description: DNS domain of the cluster.
+      description: Cluster DNS domain.
       returned: success
       type: str
       sample: cluster.local
@@ -211,7 +211,7 @@ topology:
       returned: success
       type: dict
     dns_port:
-      description: Internal. The port of the pods of CoreDNS.
+      description: Internal. The port of the CoreDNS pods.
       returned: success
       type: int
     room_for_nodes:
@@ -325,12 +325,12 @@ topology:
       elements: str
       sample: [m1, m2, m3, w1, w2]
     directory:
-      description: Folder on the control node for the CAs, the lock, the records and the kubeconfig of the cluster.
+      description: Directory on the control node for the CAs, the lock, the records and the kubeconfig of the cluster.
       returned: success
       type: str
       sample: /home/ada/inventory
     inventory_directory:
-      description: Folder of the inventory. It is also RV(topology.directory), unless C(cluster_state_directory) is set.
+      description: Inventory directory. It is also RV(topology.directory), unless C(cluster_state_directory) is set.
       returned: success
       type: str
       sample: /home/ada/inventory

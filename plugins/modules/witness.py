@@ -22,7 +22,7 @@ extends_documentation_fragment:
 options:
   again:
     description:
-      - Whether to ask although this run has done so since it took the lock.
+      - Whether to ask although this run has done so since it took the run lock.
     type: bool
     default: false
   all_nodes:

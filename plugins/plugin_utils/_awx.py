@@ -30,5 +30,5 @@ def with_advice(refusal: str, variables: Mapping[str, Any], *, folder: str) -> s
         return refusal
     return (
         f"{refusal}\nIn AWX, {folder} has no file of your project, and so no pki. Give the job template the extra variable inventory_dir "
-        f"with the folder of your inventory, such as {project}/inventory."
+        f"with the directory of your inventory, such as {project}/inventory."
     )

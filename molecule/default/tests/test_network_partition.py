@@ -79,7 +79,7 @@ def test_runs_change_nothing_without_quorum(
             new_flags = json.dumps({"etcd_flags": {"snapshot-count": 20000}})
             run = run_playbook("site", f"--extra-vars={new_flags}", inventory=inventory)
             assert run.code != 0, run.last_lines
-            assert "No member of etcd answers through the quorum" in run.flat_output, run.last_lines
+            assert "No etcd member answers through the quorum" in run.flat_output, run.last_lines
             removal_run = run_playbook("remove", f"--extra-vars=remove_members={other_masters[0]}", inventory=inventory)
             # The run fails because too few members would remain, or earlier, because the API server of the first master has lost its etcd.
             assert removal_run.code != 0, removal_run.last_lines

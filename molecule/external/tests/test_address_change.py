@@ -53,7 +53,7 @@ def test_changing_two_addresses_at_once_is_refused(
     )
     run = run_playbook("site", inventory=moved_inventory("e2", "e3"))
     assert run.code != 0, run.last_lines
-    assert "The addresses of 2 members of etcd would change at once: e2 (192.168.77.32 to 192.168.77.62), e3" in run.flat_output, (
+    assert "The addresses of 2 etcd members would change at once: e2 (192.168.77.32 to 192.168.77.62), e3" in run.flat_output, (
         run.last_lines
     )
     assert (

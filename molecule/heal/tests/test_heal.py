@@ -188,9 +188,9 @@ def test_missing_record_costs_no_member(inventory: Path, tmp_path: Path, etcdctl
     for host in hosts.values():
         run_command(host, "rm -f /var/lib/quorate/records.json")
     reset = run_playbook("reset", "--limit=e4", "--extra-vars=reset_confirmed=true", inventory=outdated)
-    assert "e4 is a healthy member of etcd, but not in the inventory" in reset.flat_output, reset.last_lines
+    assert "e4 is a healthy etcd member, but not in the inventory" in reset.flat_output, reset.last_lines
     site = run_playbook("site", inventory=outdated)
-    assert "is a member of etcd, but an unused spare in the inventory" in site.flat_output, site.last_lines
+    assert "is an etcd member, but an unused spare in the inventory" in site.flat_output, site.last_lines
     assert member_roles(etcdctl, "e1") == all_voters(["e1", "e3", "e4"])
     assert not hosts["e2"].file("/etc/etcd").exists
 

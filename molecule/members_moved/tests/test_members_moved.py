@@ -40,7 +40,7 @@ def test_replaced_etcd_group_bootstraps_no_second_cluster(
 ) -> None:
     run = run_playbook("site", inventory=altered_inventory(*ETCD_HOSTS))
     assert run.code != 0
-    assert "The inventory does not have m1 (192.168.77.11) as members of etcd" in run.flat_output, run.last_lines
+    assert "The inventory does not have m1 (192.168.77.11) as etcd members" in run.flat_output, run.last_lines
     assert member_roles(etcdctl, "m1") == all_voters(["m1"])
     assert run_parallel(lambda name: hosts[name].file("/var/lib/etcd/member").exists, ETCD_HOSTS) == dict.fromkeys(ETCD_HOSTS, False)
 

@@ -97,7 +97,7 @@ def test_preflight_reports_everything_at_once(play, hosts):
     for expected in (
         f"{M1}: Its port 6443 is in use",
         "chmod o+x /etc/kubernetes",
-        f"{M2}: Its folder /opt/quorate is on a file system with the option noexec",
+        f"{M2}: Its directory /opt/quorate is on a file system with the option noexec",
         "/var/lib/etcd is a file or a link to nothing",
         f"{M3}: Its /etc/resolv.conf has the name server 127.0.0.1",
         f"{W1}: Its firewall iptables",

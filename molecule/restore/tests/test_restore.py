@@ -88,7 +88,7 @@ def test_damaged_snapshot_is_refused(snapshot: Path, inventory: Path, hosts: Map
         file.write(b"damage")
     run = run_playbook("restore", f"--extra-vars=restore_snapshot={damaged} restore_confirmed=kubernetes", inventory=inventory)
     assert run.code != 0
-    assert "does not match the digest at its end" in run.flat_output, run.last_lines
+    assert "does not match the checksum at its end" in run.flat_output, run.last_lines
     assert start_times_on(hosts, "m1") == before
 
 

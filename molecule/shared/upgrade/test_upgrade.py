@@ -59,7 +59,7 @@ def monitors(
     """Monitors for the API servers and the etcd members."""
     return {
         "API servers": AvailabilityMonitor(readiness_checks(api, addresses, group_hosts("masters"))),
-        "members of etcd": AvailabilityMonitor(liveness_checks(addresses, group_hosts("etcd"), client=etcd_client)),
+        "etcd members": AvailabilityMonitor(liveness_checks(addresses, group_hosts("etcd"), client=etcd_client)),
     }
 
 
@@ -76,7 +76,7 @@ def versions(api: Api, addresses: Mapping[str, str], group_hosts: Callable[[str]
         return {
             "kubelets": {node["status"]["nodeInfo"]["kubeletVersion"].lstrip("v") for node in api.get("/api/v1/nodes")["items"]},
             "API servers": {version.lstrip("v") for version in servers},
-            "members of etcd": set(members),
+            "etcd members": set(members),
         }
 
     return running_versions
@@ -156,7 +156,7 @@ def measured(
 ) -> Measurements:
     """Upgrade the cluster under load, and record what clients and monitors observe."""
     assert planned_steps
-    assert versions()["members of etcd"] != {ETCD}
+    assert versions()["etcd members"] != {ETCD}
     old_transitions, old_start_times, start_timestamp = lease_transitions(api), service_start_times(hosts), time.time()
     old_leader = find_leader(etcdctl, group_hosts("etcd"))
     counted_services = [(name, "etcd") for name in group_hosts("etcd")] + [(name, "kube-apiserver") for name in group_hosts("masters")]
@@ -204,7 +204,7 @@ def measured(
 
 @pytest.mark.usefixtures("measured")
 def test_all_components_have_the_new_version(versions: Versions) -> None:
-    assert versions() == {"kubelets": {KUBERNETES}, "API servers": {KUBERNETES}, "members of etcd": {ETCD}}
+    assert versions() == {"kubelets": {KUBERNETES}, "API servers": {KUBERNETES}, "etcd members": {ETCD}}
 
 
 @pytest.mark.usefixtures("measured")

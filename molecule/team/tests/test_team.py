@@ -167,7 +167,7 @@ def test_run_that_is_cut_off_from_the_majority_restarts_nothing(anna, bert, host
     bert.cut_off(addresses["m1"])
     bert.pause_at("before_run", **FLAGS)
     run = anna.result()
-    assert "holds the lock of the cluster on only 1 of 3" in run.flat_output, run.last_lines
+    assert "holds the run lock on only 1 of 3" in run.flat_output, run.last_lines
     assert {name: start_times(hosts[name]) for name in MASTERS} == before
     kill_process_tree(bert.process.pid)
 

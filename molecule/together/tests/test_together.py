@@ -247,7 +247,7 @@ def is_current(_folder):
 @pytest.mark.parametrize(
     ("change", "command", "reason"),
     [
-        pytest.param(lacks_masters, ("site",), "lacks masters and members of etcd that are running", id="site without two masters"),
+        pytest.param(lacks_masters, ("site",), "lacks masters and etcd members that are running", id="site without two masters"),
         pytest.param(has_old_keys, ("site", "--limit", WORKER), "is older than the cluster", id="old keys with a limit"),
         pytest.param(has_old_keys, ("backup",), "is older than the cluster", id="backup of old keys"),
         pytest.param(

@@ -26,7 +26,7 @@ options:
     type: dict
     required: true
   data:
-    description: Path that the hosts were probed for. A host with files there has data of etcd.
+    description: Path that the hosts were probed for. A host with files there has etcd data.
     type: path
     required: true
   cluster:

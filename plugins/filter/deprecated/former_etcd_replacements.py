@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: former_etcd_replacements
-short_description: Choose spares for dead members of etcd
+short_description: Choose spares for dead etcd members
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 deprecated:
@@ -14,7 +14,7 @@ deprecated:
   why: A module makes this decision.
   alternative: Use M(quorate.kubernetes.etcd_spares).
 description:
-  - Chooses a reachable spare without data of etcd for each dead member, in the same zone if possible.
+  - Chooses a reachable spare without etcd data for each dead member, in the same zone if possible.
 positional: _input, hostvars
 options:
   _input:
@@ -31,7 +31,7 @@ options:
     elements: str
     required: true
   data:
-    description: Path that the hosts were probed for. A host with files there has data of etcd.
+    description: Path that the hosts were probed for. A host with files there has etcd data.
     type: path
     required: true
 """

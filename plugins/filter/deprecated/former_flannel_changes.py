@@ -14,7 +14,7 @@ deprecated:
   why: A module makes this decision.
   alternative: Use M(quorate.kubernetes.preflight).
 description:
-  - Compares a network configuration of flannel with that of a node that gets its subnet from Kubernetes.
+  - Compares a flannel network configuration with that of a node that gets its subnet from Kubernetes.
 positional: _input, present
 options:
   _input:

@@ -14,7 +14,7 @@ deprecated:
   why: A module makes this decision.
   alternative: Use M(quorate.kubernetes.preflight).
 description:
-  - Applies the version skew policy of Kubernetes and the upgrade rules of etcd.
+  - Applies the version skew policy of Kubernetes and the etcd upgrade rules.
 positional: _input, hostvars
 options:
   _input:

@@ -87,13 +87,13 @@ def plan(
         there = [path for path, file in present.items() if file is not None]
         steps = [TimerStep(STOP, timer, f"Stop {timer}, and do not start it at boot.")] if runs or enabled else []
         steps += [TimerStep(REMOVE, path, f"Remove {path}.") for path in there]
-        steps += [TimerStep(RELOAD, "", "Reload the unit files of systemd.")] if there else []
+        steps += [TimerStep(RELOAD, "", "Reload the systemd unit files.")] if there else []
         return [*steps, *([] if recorded else [TimerStep(RECORD, timer, f"Remove the record of {timer}.")])]
     changed = [path for path, file in wanted.items() if present.get(path) != file]
     steps = [] if recorded else [TimerStep(RECORD, timer, f"Record what belongs to {timer}.")]
     steps += [TimerStep(WRITE, path, f"Write {path}.") for path in changed]
     if any(path.endswith((".service", ".timer")) for path in changed):
-        steps.append(TimerStep(RELOAD, "", "Reload the unit files of systemd."))
+        steps.append(TimerStep(RELOAD, "", "Reload the systemd unit files."))
     if not runs or not enabled:
         steps.append(TimerStep(START, timer, f"Start {timer}, also at boot."))
     elif any(path.endswith(".timer") for path in changed):

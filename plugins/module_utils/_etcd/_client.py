@@ -117,7 +117,7 @@ class EtcdClient:
             causes.append(f"{endpoint}: {_cause(answer)}")
         listed = "; ".join(causes)
         reason = UNKNOWN_CA if "UNKNOWN_CA" in listed else "Either quorum is lost, or this host cannot reach the members."
-        raise NoQuorumError(f"No member of etcd answers through the quorum ({listed}). {reason}")
+        raise NoQuorumError(f"No etcd member answers through the quorum ({listed}). {reason}")
 
     def reachable(self) -> bool:
         """Whether the cluster can be reached. In check mode on new hosts there is neither a cluster nor a certificate."""

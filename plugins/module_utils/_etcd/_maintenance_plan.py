@@ -184,5 +184,5 @@ def _refuse_during_upgrade(cluster: Cluster) -> None:
     if _version_plan.is_mixed(versions):
         found = ", ".join(f"{name} {version}" for name, version in sorted(versions.items()))
         raise MaintenanceRefused(
-            f"The version of etcd is being changed ({found}), and defragmentation blocks a member. Finish the change first."
+            f"The etcd version is being changed ({found}), and defragmentation blocks a member. Finish the change first."
         )

@@ -267,7 +267,7 @@ def _refuse_voting_spares(cluster: Cluster, host: Host, spares: Collection[str])
     voting = [member.name for member in cluster.voters() if member.name in spares]
     if voting and not entries_of(cluster, host.name, host.peers):
         raise Refused(
-            f"{host.name} was not added, because {', '.join(voting)} is a member of etcd, but an unused spare in the inventory. Bring back the current "
+            f"{host.name} was not added, because {', '.join(voting)} is an etcd member, but an unused spare in the inventory. Bring back the current "
             "etcd_replaced.txt beside the inventory. Or move that spare to the group etcd, and take the member that it has replaced out."
         )
 

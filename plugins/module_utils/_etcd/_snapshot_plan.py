@@ -109,9 +109,9 @@ def digests(database: Iterable[bytes], tail: bytes) -> Digests:
 def file_problem(path: str, found: Optional[Digests]) -> str:
     """Why the file is not a valid snapshot; empty if it is. C(found) is None if the file has no digest, by its size."""
     if found is None:
-        return f"{path} has no digest at its end: it was cut off, or it is a copy of a data directory and not saved by etcdctl. Use another snapshot."
+        return f"{path} has no checksum at its end: it was cut off, or it is a copy of a data directory and not saved by etcdctl. Use another snapshot."
     if not found.matches:
-        return f"{path} is damaged: its content does not match the digest at its end. Use another snapshot."
+        return f"{path} is damaged: its content does not match the checksum at its end. Use another snapshot."
     return ""
 
 
@@ -127,7 +127,7 @@ def version_problem(path: str, *, written: str, program: str) -> str:
     if not has or not reads or [int(part) for part in has.groups()] <= [int(part) for part in reads.groups()]:
         return ""
     return (
-        f"{path} was saved by etcd {has[0]}, and the programs here are of {reads[0]}, which cannot read it. Restore it with etcd {has[0]} (the variable "
+        f"{path} was saved by etcd {has[0]}, and the binaries here are of {reads[0]}, which cannot read it. Restore it with etcd {has[0]} (the variable "
         "cluster_versions), or use an older snapshot."
     )
 

@@ -59,7 +59,7 @@ def preparation(members: Mapping[str, str], target: str, *, current_downgrade: s
     if not enabled and all(_version.parse(version).minors_ahead_of(goal) > 0 for version in members.values()):
         steps.append((("downgrade", "validate", minor), f"Check whether etcd can be downgraded to {minor}."))
         steps.append(
-            (("downgrade", "enable", minor), f"Enable the downgrade of the stored data to {minor}, so that its programs can read it.")
+            (("downgrade", "enable", minor), f"Enable the downgrade of the stored data to {minor}, so that its binaries can read it.")
         )
     return steps
 

@@ -115,7 +115,7 @@ def _backend_problems(wanted: Mapping[str, Any], *, place: str) -> Iterator[tupl
             "vxlan, host-gw if all nodes are in one layer 2 network, or wireguard to encrypt the packets",
         )
     elif kind not in BACKENDS and closest(kind.lower(), BACKENDS):
-        yield f"{show(kind)} in {place} is no backend of flannel", f"Did you mean {closest(kind.lower(), BACKENDS)}?"
+        yield f"{show(kind)} in {place} is no flannel backend", f"Did you mean {closest(kind.lower(), BACKENDS)}?"
 
 
 def _has_type(value: Any, kind: str) -> bool:
@@ -171,7 +171,7 @@ def change_problems(wanted: Mapping[str, Any], stored: Mapping[str, Any]) -> lis
     if not changes:
         return []
     return [
-        f"The network of pods would change {' and '.join(changes)}. Nodes that have changed would not reach those that have not. Restore "
+        f"The pod network would change {' and '.join(changes)}. Nodes that have changed would not reach those that have not. Restore "
         "cluster_pod_network, flannel_backend and flannel_network, or build another cluster and move your workloads there."
     ]
 

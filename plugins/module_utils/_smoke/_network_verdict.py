@@ -153,7 +153,7 @@ def dns(*, clients: Mapping[str, Mapping[str, str]], servers: Mapping[str, str])
         # Any client may have got the broken server, so their failures say nothing about their nodes.
         return merged(findings)
     if not servers:
-        cause = "No pod of CoreDNS is ready. See kubectl get pods -n kube-system -l k8s-app=kube-dns, and run the playbook site."
+        cause = "No CoreDNS pod is ready. See kubectl get pods -n kube-system -l k8s-app=kube-dns, and run the playbook site."
     else:
         cause = "The DNS servers work. Check clusterDNS of the kubelet, the Service kube-dns, and NetworkPolicies in kube-system."
     findings = [

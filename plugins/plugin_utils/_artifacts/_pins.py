@@ -130,17 +130,17 @@ class Pins:
         unpinned = [artifact for artifact, origin in origins.items() if not (self.of_file(artifact) or self.of_download(artifact, origin))]
         plain = [artifact for artifact in unpinned if origins[artifact].is_plain_http]
         unknown = [artifact for artifact in unpinned if artifact not in plain and artifact.package not in self.accepted]
-        lock_file = self.lock_file or "a lock file"
+        lock_file = self.lock_file or "a checksum file"
         if unknown:
             packages = ", ".join(sorted({*self.accepted, *(artifact.package for artifact in unknown)}))
             yield (
-                f"Not downloaded, because their digests are not known: {_listed(unknown)}. Choose versions that are in "
+                f"Not downloaded, because their checksums are not known: {_listed(unknown)}. Choose versions that are in "
                 f"roles/artifacts/files/digests.txt of this collection, add the SHA-256 of each file to {lock_file}, or accept what is published "
                 f"over HTTPS with artifacts_accept_unpinned: [{packages}]."
             )
         if plain:
             yield (
-                f"Not downloaded, because their digests are not known and their source uses plain HTTP: {_listed(plain)}. Use a source with "
+                f"Not downloaded, because their checksums are not known and their source uses plain HTTP: {_listed(plain)}. Use a source with "
                 f"HTTPS, or add the SHA-256 of each file to {lock_file}."
             )
 
@@ -169,7 +169,7 @@ def parse_lock(text: str, path: str) -> dict[str, str]:
         digest, key = words[0].lower(), words[-1].removeprefix("*").replace("\\", "/").removeprefix("./")
         if len(words) != 2 or not _SHA256.match(digest) or not key.isprintable() or lock.get(key, digest) != digest:
             raise ArtifactError(
-                f"Line {number} of the lock file {path} is not a SHA-256, two spaces and PACKAGE/VERSION/ARCHITECTURE/FILE, each file "
+                f"Line {number} of the checksum file {path} is not a SHA-256, two spaces and PACKAGE/VERSION/ARCHITECTURE/FILE, each file "
                 "once. Restore the last good version of the file."
             )
         lock[key] = digest

@@ -93,11 +93,11 @@ class Resolver:
             if found is None and pin and observed.get(artifact.path) == pin.digest:
                 pinned.append(Pinned(artifact, pin.digest, "", 0))
             elif found is None:
-                wrong.append(f"{artifact.key} is not in the folder {self._directory}. Put it there, or choose another artifacts_source.")
+                wrong.append(f"{artifact.key} is not in the directory {self._directory}. Put it there, or choose another artifacts_source.")
             elif pin and pin.digest != found:
                 wrong.append(pin.mismatch(artifact.key, found=found, where=path))
             elif observed.get(artifact.path) != found and _is_cut(path):
-                wrong.append(f"{path} lacks its end. Put the whole file there, and remove its line from the lock file if it has one.")
+                wrong.append(f"{path} lacks its end. Put the whole file there, and remove its line from the checksum file if it has one.")
             else:
                 pinned.append(Pinned(artifact, found, path, os.path.getsize(path)))
         return pinned, wrong
@@ -145,8 +145,8 @@ class Resolver:
             path, pin = self._cached(artifact), self._pins.of_file(artifact)
             if pin and os.path.isfile(path) and _is_cut(path) and self.cache.digests([path])[path] == pin.digest:
                 yield (
-                    f"{artifact.key}: {pin.source} pins the digest of {path}, a download that lacks its end. Remove the line of this file from "
-                    f"the lock file, then run again with {artifact.package} in artifacts_accept_unpinned."
+                    f"{artifact.key}: {pin.source} pins the checksum of {path}, a download that lacks its end. Remove the line of this file from "
+                    f"the checksum file, then run again with {artifact.package} in artifacts_accept_unpinned."
                 )
 
     def _origin(self, artifact: Artifact) -> Origin:

@@ -161,7 +161,7 @@ def _store_verified(blocks: Iterable[bytes], wanted: Wanted, *, where: str, chec
         if whole is None and not delimited:
             raise ArtifactError(
                 f"{wanted.name}: {where} comes without a length and without a checksum, so it may be incomplete. Nothing was kept. Add its "
-                "SHA-256 to the lock file, or publish it beside the file."
+                "SHA-256 to the checksum file, or publish it beside the file."
             )
 
 

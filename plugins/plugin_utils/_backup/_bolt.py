@@ -97,7 +97,7 @@ def _newest_meta(data: bytes | mmap.mmap) -> _Meta:
     others = (_meta_at(data, size) for size in ([first.page_size] if first else _PAGE_SIZES))
     meta = max(filter(None, [first, *others]), key=lambda one: one.transaction, default=None)
     if meta is None:
-        raise BoltError("it does not begin like a database of etcd")
+        raise BoltError("it does not begin like an etcd database")
     if meta.pages * meta.page_size > len(data):
         raise BoltError("it was cut off")
     return meta

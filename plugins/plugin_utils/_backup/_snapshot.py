@@ -120,7 +120,7 @@ def _opened(path: Path) -> Iterator[_bolt.Database]:
     except OSError as error:
         raise SnapshotError(f"The snapshot {path} cannot be read on the control node: {error.strerror}.") from None
     except (_bolt.BoltError, _protobuf.ProtobufError) as error:
-        raise SnapshotError(f"{path} is damaged, or is no snapshot of etcd: {error}. Use another snapshot.") from None
+        raise SnapshotError(f"{path} is damaged, or is no etcd snapshot: {error}. Use another snapshot.") from None
 
 
 def _live(database: _bolt.Database) -> Iterator[tuple[bytes, bytes, Value]]:

@@ -21,7 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _au
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _inventory_records, _memory
 
 AUTHORITY = "kubernetes"
-LIFT = f"To lift a denial, write its line into {_expulsion.FILE} with the current time as its end"
+LIFT = f"To lift a ban, write its line into {_expulsion.FILE} with the current time as its end"
 
 
 @dataclasses.dataclass(frozen=True)

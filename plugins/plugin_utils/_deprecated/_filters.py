@@ -68,7 +68,7 @@ def etcd_replacements(_input: Topology, hostvars: Variables, *, dead: Sequence[s
     candidates = {}
     for name, observed in _observation.of_hosts([*_input["etcd_spares"], *chosen], hostvars, run=_input["run"]).items():
         has_data = observed and name not in chosen and observed["probes"].get(data) == "filled"
-        candidates[name] = f"it holds data of etcd in {data}" if has_data else "" if observed else "it could not be reached"
+        candidates[name] = f"it holds etcd data in {data}" if has_data else "" if observed else "it could not be reached"
     zones = {name: host["zone"] for name, host in _input["hosts"].items()}
     pairs, problem = _healing_plan.pair(list(dead), candidates=candidates, zones=zones, fixed=fixed)
     return {"pairs": dict(pairs), "problem": problem}

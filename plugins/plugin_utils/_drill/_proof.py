@@ -78,7 +78,7 @@ def content_of(path: Path) -> Content:
 
     needs = _snapshot.needs(counted())
     if not (objects := resources.total() - resources[""]):
-        raise DrillError("It has no object of Kubernetes. Run backup when the API servers run.")
+        raise DrillError("It has no Kubernetes object. Run backup when the API servers run.")
     digests = {one.path: hashlib.sha256(one.content).hexdigest() for one in (*samples, *(need.sample for need in needs))}
     return Content(objects=objects, secrets=resources[SECRETS], needs=needs, digests=digests)
 

@@ -74,7 +74,7 @@ class Decision:
     def problem(self) -> str:
         """Why etcd must not be started on this host now. Empty if it may be."""
         if self.back_up:
-            return f"{self.reason} Run the playbook reset for the hosts of etcd, which backs up their data, and then site again."
+            return f"{self.reason} Run the playbook reset for the etcd nodes, which backs up their data, and then site again."
         return self.reason if self.action == REFUSE else ""
 
 
@@ -135,7 +135,7 @@ def decide_for_events(hosts: Mapping[str, Optional[Observation]], *, initial_clu
     """Likewise for the etcd for Events. A cluster can do without its data, so no other host counts, and no refusal leads to a reset."""
     unobserved = sorted(name for name, one in hosts.items() if one is None)
     unobserved_reason = (
-        f"The etcd for Events has to be bootstrapped on all hosts of etcd together, but {', '.join(unobserved)} could not be observed. Make them "
+        f"The etcd for Events has to be bootstrapped on all etcd nodes together, but {', '.join(unobserved)} could not be observed. Make them "
         "reachable and run without --limit, or do without it for now: -e cluster_events_store=shared"
     )
     other_reason = (
@@ -250,7 +250,7 @@ def _without_existing_cluster(observed: Mapping[str, Observation], initial_clust
         return dict.fromkeys(observed, Decision(KEEP, "Every etcd host has data, so the cluster exists."))
     if unidentified:
         reason = (
-            f"{', '.join(unidentified)} has data of etcd without a bootstrap file, and other hosts have none. A new cluster beside it could lose that data. "
+            f"{', '.join(unidentified)} has etcd data without a bootstrap file, and other hosts have none. A new cluster beside it could lose that data. "
             "Restore the file /etc/etcd/bootstrap.env, or rename its data directory, and run again."
         )
         return dict.fromkeys(observed, Decision(REFUSE, reason))

@@ -31,7 +31,7 @@ def option(damaged: Collection[str]) -> str:
 
 
 def finding(component: str, name: str, damage: str) -> str:
-    return f"the data of {component} on {name} is damaged: {one_line(damage)}"
+    return f"the {component} data on {name} is damaged: {one_line(damage)}"
 
 
 def advice(chosen: str, damaged: Collection[str], *, component: str) -> str:
@@ -49,4 +49,4 @@ def after_failed_start(component: str, name: str, journal: str) -> str:
     """What to add to the error of a component on a host; empty unless its journal shows damaged data of etcd."""
     if component not in (OBJECTS, EVENTS) or not _damage.among(journal.splitlines()):
         return ""
-    return f"The data of {component} on {name} is damaged. {advice(START_OTHERS, [name], component=component)}"
+    return f"The {component} data on {name} is damaged. {advice(START_OTHERS, [name], component=component)}"

@@ -169,7 +169,7 @@ def state(views: Mapping[str, View]) -> State:
     unreachable = "; ".join(f"{name}: {view.cause}" for name, view in sorted(views.items()) if view.entries is None)
     if not reachable:
         return State(
-            problem=f"No member of etcd answers through the quorum ({unreachable}). Without quorum no member is replaced. Start the hosts that are "
+            problem=f"No etcd member answers through the quorum ({unreachable}). Without quorum no member is replaced. Start the hosts that are "
             "down, and run site. If the data of most members is lost, run the playbook restore."
         )
     # Compare IDs and not names: a new member has no name until it has started, and the views may be older or newer than that.
@@ -354,9 +354,7 @@ def _is_voter(seen: State, name: str) -> bool:
 def _health_summary(seen: State) -> str:
     voters = [name for name, one in sorted(seen.entries.items()) if one.voter]
     words = f"All voters ({', '.join(voters)}) answer"
-    return (
-        f"{words}, but {_names(seen.unhealthy)} not through the quorum. Check the journal of etcd there." if seen.unhealthy else f"{words}."
-    )
+    return f"{words}, but {_names(seen.unhealthy)} not through the quorum. Check the etcd journal there." if seen.unhealthy else f"{words}."
 
 
 def pair(

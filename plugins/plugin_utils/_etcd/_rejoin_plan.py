@@ -116,7 +116,7 @@ def finish(memory: Memory, keys: Collection[str]) -> Memory:
 
 def _with_worn_disks(replacing: Decision, triages: Sequence[Triage]) -> Decision:
     """No spare replaces a member only for the etcd for Events, so a user has to."""
-    worn = [f"The member of {one.component} on {name} is down: {one.seen.entries[name].cause}." for one in triages for name in one.given_up]
+    worn = [f"The {one.component} member on {name} is down: {one.seen.entries[name].cause}." for one in triages for name in one.given_up]
     if not worn or replacing.action != NOTHING:
         return replacing
     return Decision(REFUSE, f"{' '.join(worn)} With a good disk, run the playbook maintain_etcd with etcd_corrupt_member.")

@@ -17,7 +17,7 @@ def to_rotate(kinds: Collection[str], exposed: ExposedSecrets) -> list[str]:
     if "master" in kinds:
         lines += [
             "the key that signs tokens (pki/service_account): it makes tokens of any service account",
-            "the keys that encrypt Secrets (pki/encryption): they open all Secrets in a snapshot of etcd",
+            "the keys that encrypt Secrets (pki/encryption): they open all Secrets in an etcd snapshot",
             "the authorities kubernetes and front_proxy: certificates of the control plane open the API and every kubelet, and cannot be refused",
         ]
     if "master" in kinds or "etcd" in kinds:

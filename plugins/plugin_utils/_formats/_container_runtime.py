@@ -170,7 +170,7 @@ def problems(
         if not _HANDLER.fullmatch(str(name)) or not isinstance(given, Mapping) or not given:
             yield (
                 f"container_runtime_classes: {show(name)} is no lower-case name with settings",
-                "Set at least path, the program of the OCI runtime",
+                "Set at least path, the OCI runtime binary",
             )
     if runtime == DOCKER and classes:
         yield (

@@ -68,7 +68,7 @@ def _events_problems(inventory: Inventory) -> Iterator[Problem]:
             yield Problem(
                 hosts=(host,),
                 what=f"etcd_events_directory is {show(events)}, where the other etcd has its data",
-                remedy="Give etcd_events_directory a folder of its own",
+                remedy="Give etcd_events_directory a directory of its own",
             )
 
 

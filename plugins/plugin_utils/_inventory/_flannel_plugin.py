@@ -110,5 +110,5 @@ class Flannel(Plugin):
         if posixpath.basename(first["path"]) < CNI_FILE and not set(first["types"]) & set(CNI_OF_ADDONS):
             yield (
                 f"Its pods would use {first['path']} of another network instead of flannel, because it is the first by name. Move that file out "
-                "of its folder."
+                "of its directory."
             )

@@ -60,7 +60,7 @@ def several_clusters(inventory: Inventory) -> list[Problem]:
         Problem(
             place="all hosts",
             what=f"the inventory has several clusters: cluster_name is {shown}. A run takes all masters and workers for one, also with --limit",
-            remedy="Give each cluster an inventory folder of its own. If it is one cluster, set cluster_name in group_vars/all.yml only",
+            remedy="Give each cluster an inventory directory of its own. If it is one cluster, set cluster_name in group_vars/all.yml only",
         )
     ]
 
@@ -188,7 +188,7 @@ def _spare_problems(inventory: Inventory) -> Iterator[Problem]:
             if own != value:
                 yield Problem(
                     hosts=tuple(spares),
-                    what=f"{name} is {show(json.loads(value))} on the members of etcd, but {'not set' if own == 'null' else show(json.loads(own))} here",
+                    what=f"{name} is {show(json.loads(value))} on the etcd members, but {'not set' if own == 'null' else show(json.loads(own))} here",
                     remedy=f"Set {name} in group_vars/all.yml: a spare has to be what the member was whose place it takes",
                 )
 

@@ -107,7 +107,7 @@ def problems(*, members: Collection[str], spares: Collection[str], replacements:
         if one.member in members and one.spare in members:
             yield Problem(
                 hosts=(one.member,),
-                what=f"it is a member of etcd in the inventory, but {one.spare}, which is one too, has taken its place on {one.time}",
+                what=f"it is an etcd member in the inventory, but {one.spare}, which is one too, has taken its place on {one.time}",
                 remedy=f"Take it out of the group etcd; or, if it is to be a member again, remove its line from {FILE}",
             )
         if one.member not in members and one.spare in spares:

@@ -25,7 +25,7 @@ DNS_PORT, FORMER_DNS_PORT = DNS_PORTS = (53, 1053)
 CHOICES = {
     "events_by_size": "the size decides where Events are stored",
     "snapshots": "members save daily snapshots by default",
-    "local_etcd": "API servers prefer the member of etcd on their own host by default",
+    "local_etcd": "API servers prefer the etcd member on their own host by default",
     "nftables": "kube-proxy uses nftables by default",
     "policies": "the kernels can enforce NetworkPolicies",
 }

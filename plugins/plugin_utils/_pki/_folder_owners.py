@@ -52,11 +52,11 @@ def check_authorities(
     if own.is_same(former) or _is_in_use(store, _cluster_topology.of(variables), observed):
         return [
             f"The CAs in {store.directory} were last used by {former}. If that cluster still runs, each of the two accepts the certificates of the "
-            "other. Then give this one its own copy of the folder, and run the playbooks rotate_ca and rotate_keys for it."
+            "other. Then give this one its own copy of the directory, and run the playbooks rotate_ca and rotate_keys for it."
         ]
     raise _authority.AuthorityError(
         f"Nothing was changed. The CAs in {store.directory} belong to {former}, but this run is for {own}. With the same CAs, the administrators "
-        "and hosts of each cluster could enter the other. Give this inventory a folder of its own, without a copy of pki, snapshots and "
+        "and hosts of each cluster could enter the other. Give this inventory a directory of its own, without a copy of pki, snapshots and "
         f"admin.kubeconfig. If it is the same cluster on other hosts, delete {evidence} and the old kubeconfig of the administrator, and run again."
     )
 
@@ -79,7 +79,7 @@ def claim_backups(folder: str, variables: Mapping[str, Any], *, apply: bool) -> 
     if not others:
         return []
     return [
-        f"No old backup is deleted in {folder}, because {others[0]} has saved backups there too. Give each cluster a folder of its own. Then "
+        f"No old backup is deleted in {folder}, because {others[0]} has saved backups there too. Give each cluster a directory of its own. Then "
         f"delete {os.path.join(folder, _owner.FILE)}."
     ]
 

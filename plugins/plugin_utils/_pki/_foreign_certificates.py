@@ -34,7 +34,7 @@ def refuse(store: _authority.AuthorityStore, hosts: Mapping[str, Mapping[str, Ce
         shown = "\n".join(lines)
         raise _authority.AuthorityError(
             f"Hosts have certificates of other CAs than those in {store.directory}. Nothing was changed.\n{shown}\n"
-            "Set pki_directory to the folder with their CAs, or restore it from a backup. To use a host for another cluster, reset it first."
+            "Set pki_directory to the directory with their CAs, or restore it from a backup. To use a host for another cluster, reset it first."
         )
 
 

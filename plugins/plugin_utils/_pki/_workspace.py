@@ -28,6 +28,6 @@ def refuse(directory: str, variables: Mapping[str, Any], *, allowed: bool) -> No
         if workspace and Path(directory).resolve().is_relative_to(Path(workspace).resolve()):
             raise _authority.AuthorityError(
                 f"Nothing was changed. This run would write CAs or keys to {directory}, which is lost with the workspace of {system}. Set "
-                "cluster_remote, or run this once from a machine that keeps the folder. If the job saves it, or if the cluster is only a test, "
+                "cluster_remote, or run this once from a machine that keeps the directory. If the job saves it, or if the cluster is only a test, "
                 "set pki_allow_workspace to true."
             )

@@ -45,7 +45,7 @@ def findings(observation: Observation, *, kinds: Collection[str], requirements: 
     found = []
     if platform["architecture"] not in _artifacts_plan.ARCHITECTURES:
         found.append(
-            f"Its architecture is {platform['architecture']}: there are programs for {' and '.join(_artifacts_plan.ARCHITECTURES)} only. "
+            f"Its architecture is {platform['architecture']}: there are binaries for {' and '.join(_artifacts_plan.ARCHITECTURES)} only. "
             "Install a 64-bit operating system for one of them."
         )
     # This is not a semantic version: there are 3.14.0rc2 and 3.11.2+.
@@ -84,10 +84,10 @@ def _missing_resources(observation: Observation, *, kinds: Collection[str], free
         if free < free_space:
             yield f"{path} has {free / GIBIBYTE:.1f} GiB free, {free_space / GIBIBYTE:.1f} GiB are needed (node_free_space)."
     memory = observation["kernel"]["memory"]
-    kind, needed = ("master", MASTER_MEMORY) if "master" in kinds else ("worker or a host of etcd", OTHER_MEMORY)
+    kind, needed = ("master", MASTER_MEMORY) if "master" in kinds else ("worker or an etcd node", OTHER_MEMORY)
     if memory < needed:
         yield (
-            f"It has {memory // MEBIBYTE} MiB of memory, but a {kind} needs {needed // MEBIBYTE} MiB for its own programs: use a larger machine."
+            f"It has {memory // MEBIBYTE} MiB of memory, but a {kind} needs {needed // MEBIBYTE} MiB for its own components: use a larger machine."
         )
 
 
@@ -133,7 +133,7 @@ def warnings(observation: Observation) -> list[str]:
     """Warnings about a host that do not prevent a run: a sentence each."""
     etcd = observation.get("etcd")
     space: dict[float, list[str]] = {}
-    for path, free in [*observation["space"].items(), *([("the data directory of etcd", etcd["free"])] if etcd else [])]:
+    for path, free in [*observation["space"].items(), *([("the etcd data directory", etcd["free"])] if etcd else [])]:
         space.setdefault(free, []).append(path)
     found = [
         f"There are {free / MEBIBYTE:.0f} MiB free below {', '.join(paths)}. Make room: etcd and kubelet stop their work on a full disk."
@@ -144,5 +144,5 @@ def warnings(observation: Observation) -> list[str]:
     if etcd and etcd.get("sd_card") and not observation["components"]:
         found.append("etcd would write to an SD card, which is slow and wears out. Use an SSD, see docs/howto/small-machines.md.")
     if etcd and (trouble := etcd.get("trouble")):
-        found.append(f"Its member of etcd reports a problem: {trouble}.{ADVICE.get(trouble, '')}")
+        found.append(f"Its etcd member reports a problem: {trouble}.{ADVICE.get(trouble, '')}")
     return found

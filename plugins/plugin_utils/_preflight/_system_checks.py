@@ -112,7 +112,7 @@ def _folders(host: Host, observation: Observation) -> Iterator[Finding]:
         if problem := _folder_problem(folder, programs=programs, data=data, users=_has_users(host, path)):
             variable = ", or choose another cluster_binaries_directory" if programs else ""
             in_use = "etcd" in runs if data else bool(runs)
-            yield Finding(f"Its folder {path} {problem}{variable}.", WARNING if in_use else ERROR)
+            yield Finding(f"Its directory {path} {problem}{variable}.", WARNING if in_use else ERROR)
 
 
 def _has_users(host: Host, path: str) -> bool:
@@ -127,12 +127,12 @@ def _folder_problem(folder: Folder, *, programs: bool, data: bool, users: bool) 
         ("ro" in folder["options"], "is on a file system that is read-only: make it writable"),
         (
             programs and "noexec" in folder["options"],
-            "is on a file system with the option noexec, so no program would start: mount it with exec",
+            "is on a file system with the option noexec, so no binary would start: mount it with exec",
         ),
         (users and folder["closed"], f"cannot be reached by the users of the components: run chmod o+x {folder['closed']}"),
         (
             data and HIDDEN_FROM_ETCD.match(folder["real"]),
-            f"leads to {folder['real']}, which the unit of etcd hides: move it, such as to /srv/etcd",
+            f"leads to {folder['real']}, which the etcd unit hides: move it, such as to /srv/etcd",
         ),
     ]
     return next((text for applies, text in problems if applies), "")
@@ -161,6 +161,6 @@ def _glibc(host: Host, system: System) -> Iterator[Finding]:
     if version and version < OLDEST_GLIBC:
         yield Finding(
             f"It has glibc {'.'.join(map(str, version))}, but the official containerd needs {'.'.join(map(str, OLDEST_GLIBC))}. Use a newer release of "
-            "the operating system, or set container_runtime_name: crio, whose programs need no library.",
+            "the operating system, or set container_runtime_name: crio, whose binaries need no library.",
             WARNING if host["expects"]["own_programs"] else ERROR,
         )

@@ -213,7 +213,7 @@ def health_problems(
                 f"The node {name} is not ready: {node['reason']}. Repair it first: run with --limit {name} if the inventory has the correction.{others}"
             )
     found += [
-        f"The member {member['name'] or member['id']} of etcd is not healthy: {member['cause']}"
+        f"The etcd member {member['name'] or member['id']} is not healthy: {member['cause']}"
         for member in etcd.get("members") or []
         if not member["healthy"] and not _is_repaired(observations.get(member["name"]), "etcd")
     ]
@@ -236,7 +236,7 @@ def downgrade_problems(running: Mapping[str, Mapping[str, str]], *, etcd: str, o
     newer = [version for version in members if _version.parse(version).minors_ahead_of(target) > 0]
     stopped = [(member, name) for name, one in sorted(observations.items()) for member in MEMBERS if _is_stopped(one, member)]
     advice = f"and etcd can be downgraded to {target.minor_version} only while all members run. Run the playbook site first, with etcd {max(newer, default='')}"
-    return [f"The member of {member} on {name} does not run, {advice}." for member, name in stopped if newer]
+    return [f"The {member} member on {name} does not run, {advice}." for member, name in stopped if newer]
 
 
 def repairs_api(cluster: Mapping[str, Any], observations: Mapping[str, Observation], *, wants_events: bool) -> bool:

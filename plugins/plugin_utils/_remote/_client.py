@@ -110,7 +110,7 @@ class Remote:
             [verb, "--quiet", "--ask-password=false", *LIMITS, *words], variables=_rclone.environment(self.path, self._texts)
         )
         if done.returncode == NO_FOLDER and verb == "lsf":
-            raise Unavailable(f"The bucket or folder {self.path} does not exist. Create or mount it, or correct cluster_remote.")
+            raise Unavailable(f"The bucket or directory {self.path} does not exist. Create or mount it, or correct cluster_remote.")
         if done.returncode:
             raise Unavailable(f"'rclone {verb}' has failed for {self.path}: {self._cause(done.stderr.decode('utf-8', 'replace'))}.")
         return done.stdout

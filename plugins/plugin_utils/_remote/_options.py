@@ -104,11 +104,11 @@ def path_problems(path: str, settings: Mapping[str, str]) -> Iterator[Problem]:
         SECRET.search(name) and not name.endswith(("_file", "_agent", "url")) for name in options
     ):
         what = "it has a key or a password, which messages and the list of processes would show"
-        yield Problem(place=PATH, what=what, remedy=f"Move the options to {SETTINGS}, and keep only the folder")
+        yield Problem(place=PATH, what=what, remedy=f"Move the options to {SETTINGS}, and keep only the directory")
     elif not path.isprintable():
         yield Problem(place=PATH, what="it has a line break or another control character", remedy="Remove it")
     elif settings and (url := re.match(r"\w+://", path)):
-        remedy = f"Write only the folder, such as BUCKET/production, without {url[0]}. The server belongs into {SETTINGS}"
+        remedy = f"Write only the directory, such as BUCKET/production, without {url[0]}. The server belongs into {SETTINGS}"
         yield Problem(place=PATH, what="it is a URL", remedy=remedy)
 
 

@@ -52,9 +52,7 @@ def run(words: Sequence[str], *, variables: Mapping[str, str]) -> subprocess.Com
     try:
         return subprocess.run(["rclone", *words], env=variables, stdin=subprocess.DEVNULL, capture_output=True, check=False, umask=UMASK)
     except FileNotFoundError:
-        raise Unavailable(
-            "cluster_remote needs the program rclone on the control node. Install it, as with 'apt install rclone'."
-        ) from None
+        raise Unavailable("cluster_remote needs rclone on the control node. Install it, as with 'apt install rclone'.") from None
     except OSError as error:
         raise Unavailable(f"rclone cannot be started: {error.strerror}.") from None
 

@@ -80,6 +80,6 @@ def fetch(read: _reader.Read, *, folder: str) -> tuple[Remote, list[str], list[P
                 raise
             return {**found, "problem": str(error), "has_newer_keys": state.is_older()}, [GOES_ON.format(error=error, folder=folder)], []
     except (_archive.ArchiveError, _client.RemoteError, _local.LocalError, OSError) as error:
-        remedy = "Correct this and run again, or leave the remote out of one run with -e cluster_remote=none"
+        remedy = "Correct this and run again, or leave the backup storage out of one run with -e cluster_remote=none"
         return {}, [], [Problem(place="cluster_remote", what=str(error).rstrip("."), remedy=remedy)]
     return {**found, "snapshot": max(snapshots(names), default=""), "has_newer_keys": state.is_older()}, [*of_settings, *warnings], []

@@ -41,12 +41,12 @@ REPLACED = ".pki-replaced"
 NO_PASSPHRASE = "cluster_remote needs pki_archive_passphrase or pki_passphrase in every run, because the CAs and keys are encrypted there."
 OLDER = (
     "{pki} has older keys than {remote}. They are kept for a restore, and become the newest there once the masters run with them. To use those of "
-    "the remote, move {pki} to a safe place."
+    "the backup storage, move {pki} to a safe place."
 )
 IN_DOUBT = (
     "{latest} in {remote} has older CAs or keys than {current}, and does not say whether a restore has returned to them. Run backup from a control "
     "node with the pki that the cluster uses. Without one, add -e restore_older_keys=true if the cluster uses the older keys. If it does not, move "
-    "the archives after {current} out of the remote."
+    "the archives after {current} out of the backup storage."
 )
 
 
@@ -184,7 +184,7 @@ class State:
         if verdict == "conflict":
             raise RemoteError(
                 f"{self.pki} differs from the CAs and keys in {self.remote.path}, and is no copy that this run could update. "
-                f"Move {self.pki} to a safe place, and run again to use those of the remote."
+                f"Move {self.pki} to a safe place, and run again to use those of the backup storage."
             )
         if verdict == "keep":
             return found.is_behind, [OLDER.format(pki=self.pki, remote=self.remote.path)] if found.is_behind else []
@@ -211,7 +211,7 @@ class State:
                 f"{name} in {self.remote.path} cannot be opened: {str(error).rstrip('.')}. Check pki_archive_passphrase."
             ) from None
         if outside := [path for path in files if os.path.isabs(path) or ".." in path.split("/")]:
-            raise RemoteError(f"{name} in {self.remote.path} has a file outside of the folder of the cluster: {outside[0]!r}.")
+            raise RemoteError(f"{name} in {self.remote.path} has a file outside of the cluster directory: {outside[0]!r}.")
         said = json.loads(files.get(SEAL, b"{}"))
         seal = Seal(said.get("name", ""), said.get("returns", 0), tuple(said.get("seen", ())))
         return Archive(name, hashlib.sha256(content).hexdigest(), files, seal)

@@ -24,7 +24,7 @@ LISTED = ("component", "program")
 PLURALS = {"authority": "authorities"}
 INTERRUPTIONS = ("restart", "stop", "drain", "end_pods")
 
-ACTIONS = {"end_pods": "end all pods", "etcd_quorum": "hand the leadership of etcd over"}
+ACTIONS = {"end_pods": "end all pods", "etcd_quorum": "transfer the etcd leadership"}
 """The whole phrase for an action. That of a change which nobody has described is its module."""
 PHRASES = {
     ("node", "cloud provider"): "have the cloud provider initialize the node",
@@ -33,7 +33,7 @@ PHRASES = {
     ("node", "pods"): "{action} the node",
     ("pools", "labels and taints"): "set labels and taints of the nodes of pools",
     ("pools", "nodes"): "{action} nodes of pools",
-    ("program", "links"): "link the programs",
+    ("program", "links"): "link the binaries",
     ("system", "packages and firewall"): "prepare packages and firewall",
 }
 

@@ -115,7 +115,7 @@ def _problems(request: Request, known: ClusterState, *, members: Sequence[str], 
     unknown = [name for name in request.names if name not in known.inventory and name not in members and name not in nodes]
     if unknown:
         yield (
-            f"{', '.join(unknown)} {_is(unknown)} neither in the inventory, nor a member of etcd "
+            f"{', '.join(unknown)} {_is(unknown)} neither in the inventory, nor an etcd member "
             f"({', '.join(str(member['name']) for member in known.etcd)}), nor a node ({show_hosts(nodes)}). Correct the name."
         )
     peers = [

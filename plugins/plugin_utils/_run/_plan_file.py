@@ -119,7 +119,7 @@ def parse(text: bytes | None, *, key: bytes, playbook: str) -> Document:
         raise PlanFileError("is the plan of a new cluster, which has no keys to sign it. Build a new cluster without cluster_plan_approved")
     if found.get("key_id") != _keyed(key, "key_id"):
         raise PlanFileError(
-            "was made with another folder pki: for another cluster, or before a rotation of the service account signing key"
+            "was made with another pki directory: for another cluster, or before a rotation of the service account signing key"
         )
     if found.get("signature") != _keyed(key, {name: value for name, value in found.items() if name != "signature"}):
         raise PlanFileError("was changed after it was written")

@@ -18,7 +18,7 @@ def missing(planned: HostPlan, left: HostPlan) -> list[str]:
     # A node that the run drained has to be uncordoned too.
     uncordons = planned.cordoned or planned.drain or planned.replaces_runtime
     steps = {
-        "install the programs": planned.programs and left.programs,
+        "install the binaries": planned.programs and left.programs,
         "install the certificates": planned.certificates and left.certificates,
         f"{planned.etcd} etcd": UNCHANGED not in (planned.etcd, left.etcd),
         f"{planned.events} etcd-events": UNCHANGED not in (planned.events, left.events),

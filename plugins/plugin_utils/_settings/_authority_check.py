@@ -24,5 +24,5 @@ def problems(settings: _value_checks.Settings, *, folder: str) -> list[Problem]:
     """CAs and keys that cannot be used, for example because the passphrase is wrong."""
     if (store := store_of(settings, folder=folder)) is None:
         return []
-    remedy = "Correct pki_passphrase or the file, or restore the folder from a backup"
+    remedy = "Correct pki_passphrase or the file, or restore the directory from a backup"
     return [Problem(place=store.directory, what=what.rstrip("."), remedy=remedy) for what in store.problems()]

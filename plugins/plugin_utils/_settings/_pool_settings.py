@@ -70,7 +70,7 @@ def problems(
                 pool, f"{name} cannot be computed for its machines: {reason}", "Give it a value in settings of the pool"
             )
         if own.get("artifacts_source") == "directory" and not str(own.get("artifacts_mirror", "")).startswith(("http://", "https://")):
-            what = "artifacts_source is directory, but its machines download their programs themselves"
+            what = "artifacts_source is directory, but its machines download their binaries themselves"
             yield _pool_checks.problem(pool, what, "Serve artifacts_directory by HTTP, and set artifacts_mirror to its URL")
         if own.get("node_logs") and not own.get("log_shipper_endpoint"):
             yield _pool_checks.problem(pool, "node_logs is true, but log_shipper_endpoint is empty", "Set log_shipper_endpoint")

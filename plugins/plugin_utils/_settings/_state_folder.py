@@ -22,7 +22,7 @@ STATE = ("pki", "admin.kubeconfig", *_revision.SUBJECTS, ".quorate-run")
 VARIABLE = "cluster_state_directory"
 OWN_PLACES = {"pki": "pki_directory", _revision.PINS: "artifacts_lock_file"}
 
-ONE_EACH = "Give each cluster an inventory folder of its own, and name only this folder with -i"
+ONE_EACH = "Give each cluster an inventory directory of its own, and name only this directory with -i"
 
 
 def of_host(variables: Mapping[str, Any], *, templar: Any) -> str:
@@ -47,12 +47,12 @@ def find(folders: Mapping[str, str], *, groups: Mapping[str, Sequence[str]], sou
     whole = [folder for folder in hosts if all(hosts[folder].intersection(groups.get(name, ())) for name in ("masters", "workers"))]
     shown = "; ".join(f"{show_hosts(hosts[folder])}: {folder}" for folder in sorted(hosts))
     if len(whole) > 1:
-        what, remedy = f"the hosts look like several clusters, because several folders have masters and workers ({shown})", ONE_EACH
+        what, remedy = f"the hosts look like several clusters, because several directories have masters and workers ({shown})", ONE_EACH
     elif not root:
-        what = f"the hosts come from files in different folders ({shown})"
-        remedy = "Put these files below one folder, and name this folder with -i"
+        what = f"the hosts come from files in different directories ({shown})"
+        remedy = "Put these files below one directory, and name this directory with -i"
     elif len(used) > 1:
-        what = f"several folders have CAs or records of a cluster: {', '.join(used)}"
+        what = f"several directories have CAs or records of a cluster: {', '.join(used)}"
         remedy = f"{ONE_EACH}. If it is one cluster, move them to {root}"
     else:
         return (used[0] if used else root), []
@@ -66,7 +66,7 @@ def from_settings(settings: _value_checks.Settings) -> tuple[str, list[Problem]]
     chosen = _chosen(settings, "pki_directory")
     if not settings.values or os.path.isabs(chosen):
         return os.path.dirname(os.path.normpath(chosen)), []
-    what = "no host comes from an inventory file, so there is no folder for the CAs, the records and the kubeconfig of the cluster"
+    what = "no host comes from an inventory file, so there is no directory for the CAs, the records and the kubeconfig of the cluster"
     remedy = "Set pki_directory to an absolute path, such as /srv/cluster/pki. The other files are kept beside it"
     return "", [Problem(place="all hosts", what=what, remedy=remedy)]
 
@@ -77,15 +77,15 @@ def of_state(settings: _value_checks.Settings, *, folder: str) -> tuple[str, lis
     if not chosen:
         return folder, []
     if not (os.path.isabs(chosen) and os.path.isdir(chosen)):
-        what = f"{VARIABLE} is {chosen}, which is not the absolute path of a folder"
-        return folder, [Problem(place="all hosts", what=what, remedy="Correct it, or create or mount this folder")]
+        what = f"{VARIABLE} is {chosen}, which is not the absolute path of a directory"
+        return folder, [Problem(place="all hosts", what=what, remedy="Correct it, or create or mount this directory")]
     names = [name for name in ("pki", *_revision.SUBJECTS) if not _chosen(settings, OWN_PLACES.get(name, ""))]
     left = [name for name in names if Path(folder, name).exists() and not os.path.samefile(folder, chosen)]
     if left:
         what = f"{VARIABLE} is {chosen}, but {folder} still has {', '.join(left)}, which no run would read"
         both = [name for name in left if Path(chosen, name).exists()]
         move = f"Move them: {shlex.join(['mv', *(os.path.join(folder, name) for name in left), chosen])}"
-        remedy = f"Both folders have {', '.join(both)}. Keep what is right in {chosen}, and move the rest away" if both else move
+        remedy = f"Both directories have {', '.join(both)}. Keep what is right in {chosen}, and move the rest away" if both else move
         return folder, [Problem(place="all hosts", what=what, remedy=remedy)]
     if not _passes_link(chosen):
         return os.path.normpath(chosen), []

@@ -46,7 +46,7 @@ CHECKS = (
     Check("hosts", "Can each host be observed?", _hosts.unobserved, "Start the host, or repair SSH and Python on it."),
     Check(
         "etcd_data",
-        "Is the data of each member of etcd intact?",
+        "Is the data of each etcd member intact?",
         _etcd_data.damaged,
         "Run `maintain_etcd` with `etcd_corrupt_member`, or `restore` without a quorum.",
     ),
@@ -160,7 +160,7 @@ CHECKS = (
         _processes.overrides,
         "Move the setting into the inventory, and remove the file.",
     ),
-    Check("processes", "Does each process have the program, flags and environment of its unit?", _processes.deviations, "Run `site`."),
+    Check("processes", "Does each process have the binary, flags and environment of its unit?", _processes.deviations, "Run `site`."),
     Check(
         "outdated_pods",
         "Do all pods use the current container runtime and network settings?",

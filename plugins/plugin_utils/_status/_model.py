@@ -513,7 +513,7 @@ def etcd(result: Any) -> Etcd:
     """Convert the registered result of etcd_info, or the part of cluster_info with the same structure."""
     result = _mapping(result)
     if not result.get("reachable"):
-        return Etcd(problem=text(result.get("cause")) or text(result.get("msg")) or "no host of etcd is reachable")
+        return Etcd(problem=text(result.get("cause")) or text(result.get("msg")) or "no etcd node is reachable")
     spare = _mapping(result.get("quorum")).get("spare")
     return Etcd(
         members=tuple(_member(entry) for entry in _entries(result.get("members"))),

@@ -110,7 +110,7 @@ def _member(member: Mapping[str, Any]) -> tuple[str, ...]:
 
 
 def _dates(report: Mapping[str, Any]) -> Iterator[tuple[str, ...]]:
-    yield "Last snapshot of etcd", _report.moment(report["last_snapshot"])
+    yield "Last etcd snapshot", _report.moment(report["last_snapshot"])
     yield "Last passed drill", _report.last_drill(report)
     if first := report["next_certificate"]:
         yield f"First certificate to expire: {first['component']} on {first['host']}", _report.moment(first["expires"])

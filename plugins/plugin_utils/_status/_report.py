@@ -132,7 +132,7 @@ def size(report: Mapping[str, Any]) -> str:
     """The numbers of hosts, such as 3 masters, 12 workers."""
     roles = {role: sum(role in host["roles"] for host in report["hosts"]) for role in ROLES}
     external = any(host["roles"] == ["etcd"] for host in report["hosts"])
-    words = [_terms.count(roles["etcd"], "member") + " of etcd"] if external else []
+    words = [_terms.count(roles["etcd"], "etcd member")] if external else []
     return ", ".join([*words, _terms.count(roles["master"], "master"), _terms.count(roles["worker"], "worker")])
 
 

@@ -98,9 +98,9 @@ def backups(facts: Facts) -> Iterator[Finding]:
     if what := _remote_trouble(facts):
         yield Finding(WARNING, BACKUPS, what, playbook(facts, "backup"))
     elif not newest:
-        yield Finding(WARNING, BACKUPS, "there is no snapshot of etcd", playbook(facts, "backup"))
+        yield Finding(WARNING, BACKUPS, "there is no etcd snapshot", playbook(facts, "backup"))
     elif facts.now - newest > facts.settings.backup_days * DAY:
-        what = f"the last snapshot of etcd is {count(int((facts.now - newest) // DAY), 'day')} old"
+        what = f"the last etcd snapshot is {count(int((facts.now - newest) // DAY), 'day')} old"
         yield Finding(WARNING, BACKUPS, what, playbook(facts, "backup"))
     elif not facts.topology.get("remote") and facts.now - (last := max(facts.backup, facts.snapshot)) > facts.settings.backup_days * DAY:
         what = f"the last backup is {count(int((facts.now - last) // DAY), 'day')} old" if last else "there is no backup"
@@ -123,7 +123,7 @@ def _remote_trouble(facts: Facts) -> str:
     if not (remote := facts.topology.get("remote")):
         return ""
     if remote["problem"]:
-        return f"the remote cannot be read: {remote['problem'].rstrip('.')}"
+        return f"the backup storage cannot be read: {remote['problem'].rstrip('.')}"
     if not remote["snapshot"]:
         return f"there is no backup in {remote['path']}"
     age = facts.now - time_of_newest([remote["snapshot"]])

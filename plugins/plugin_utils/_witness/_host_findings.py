@@ -36,7 +36,7 @@ def of_peers(topology: Topology, witnesses: Sequence[Testimony], *, leaving: Col
             found.setdefault(kind, {}).setdefault(name, peer)
     for kind, peers in found.items():
         roles = [
-            role for role, some in (("masters", masters), ("members of etcd", members)) if peers.keys() & {node_name(p.name) for p in some}
+            role for role, some in (("masters", masters), ("etcd members", members)) if peers.keys() & {node_name(p.name) for p in some}
         ]
         yield _lacking(kind, list(peers.values()), roles=" and ".join(roles), spares=topology["etcd_spares"])
 
@@ -48,9 +48,9 @@ def _lacking(kind: Kind, peers: Sequence[Peer], *, roles: str, spares: Collectio
         remedy = (
             f"Bring back the current {_replacement.FILE}, or put the spare into the group etcd in place of the member that it has replaced"
         )
-        return Finding(kind, f"{shown} is a member of etcd, but an unused spare in the inventory", remedy)
+        return Finding(kind, f"{shown} is an etcd member, but an unused spare in the inventory", remedy)
     if kind == Kind.OTHER_KIND:
-        option = "remove_members" if roles == "members of etcd" else "remove_hosts"
+        option = "remove_members" if roles == "etcd members" else "remove_hosts"
         remedy = f"Put them into their groups again, or shrink the cluster with the playbook remove and -e {option}={names}"
         return Finding(kind, f"The inventory does not have {shown} as {roles}, but the cluster does", remedy)
     remove = f"run the playbook remove with -e remove_hosts={names}"

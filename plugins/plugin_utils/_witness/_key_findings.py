@@ -21,7 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._findi
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._testimony import Testimony
 
 UPDATE = (
-    "Update your copy of the folder: from Git, from whoever has run the last rotation, or from the newest archive of the playbook backup"
+    "Update your copy of the directory: from Git, from whoever has run the last rotation, or from the newest archive of the playbook backup"
 )
 
 
@@ -88,20 +88,20 @@ def of_records(keys: Keys, recorded: Mapping[str, Mapping[str, str]]) -> Iterato
             yield Finding(
                 Kind.OLDER_KEYS,
                 f"{keys.directory} is older than the cluster: the rotation of {name} is at the stage {one['stage']}",
-                f"Bring back the folder as that rotation has left it. If it is lost, delete {_claim.RECORDS} on all masters and members of etcd",
+                f"Bring back the directory as that rotation has left it. If it is lost, delete {_claim.RECORDS} on all masters and etcd members",
             )
 
 
 def of_foreign_records(keys: Keys, hosts: Sequence[str]) -> Finding:
     """All that tells of the keys while no master has an API server."""
     what = f"{keys.directory} is older than the cluster: another key has signed the records on {show_hosts(hosts)}"
-    return Finding(Kind.OLDER_KEYS, what, f"{UPDATE}. If this folder is the right one, delete {_claim.RECORDS} there")
+    return Finding(Kind.OLDER_KEYS, what, f"{UPDATE}. If this directory is the right one, delete {_claim.RECORDS} there")
 
 
 def of_remote(keys: Keys, remote: str) -> Finding:
     """A restore with older keys has left them in the directory, and no API server runs with them."""
     return Finding(
-        Kind.OLDER_KEYS, f"{keys.directory} has older keys than {remote}", "Move the folder away. The next run fetches the newer keys"
+        Kind.OLDER_KEYS, f"{keys.directory} has older keys than {remote}", "Move the directory away. The next run fetches the newer keys"
     )
 
 
@@ -122,7 +122,7 @@ def of_tokens(pools: Mapping[str, Pool], masters: Sequence[Testimony], *, record
 _WORDS = {
     Kind.OTHER_AUTHORITIES: (
         "The certificates of {hosts} are of other CAs than those in {pki}: {reasons}",
-        f"Set pki_directory to the folder with their CAs. After a rotation: {UPDATE}. To use a host for another cluster, reset it first",
+        f"Set pki_directory to the directory with their CAs. After a rotation: {UPDATE}. To use a host for another cluster, reset it first",
     ),
     Kind.MISSING_KEYS: (
         "{pki} lacks {reasons}, which is in use on {hosts}",
@@ -131,7 +131,7 @@ _WORDS = {
     Kind.OLDER_KEYS: ("{pki} is older than the cluster: on {hosts}, {reasons}", UPDATE),
     Kind.NEWER_KEYS: (
         "The cluster has gone back to older keys than those in {pki}: on {hosts}, {reasons}",
-        "Use the folder with which it was restored. To come back to these keys, run restore with this one",
+        "Use the directory with which it was restored. To come back to these keys, run restore with this one",
     ),
     Kind.OTHER_POOL_KEYS: (
         "{pki}/{reasons} lacks the CA or the key for tokens of {hosts}, so the pools would be cut off",

@@ -8,7 +8,7 @@ addons_coredns_resources:
   requests: {cpu: 100m, memory: 70Mi}
   limits: {memory: 300Mi}
 
-# Templates of the configuration of CoreDNS and of its objects.
+# Templates of the CoreDNS configuration and of its objects.
 addons_corefile_template: Corefile.j2
 addons_coredns_template: coredns.yml.j2
 
@@ -59,6 +59,6 @@ addons_cloud_runs: >-
 # Seconds to wait for the nodes, and then for the add-ons, to become ready.
 addons_ready_timeout: 180
 
-# Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
+# PKI directory on the control node, and the passphrase of their keys. By default those of the role pki.
 addons_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 addons_pki_passphrase: "{{ pki_passphrase | default('') }}"

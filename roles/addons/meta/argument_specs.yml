@@ -19,7 +19,7 @@ argument_specs:
         default: true
       addons_coredns_replicas:
         description:
-          - Number of CoreDNS pods. They are spread over nodes and zones. Their disruption budget allows one to be unavailable.
+          - Number of CoreDNS pods. They are spread over nodes and zones. Their PodDisruptionBudget allows one to be unavailable.
           - By default two, and more in large clusters. See docs/howto/large-clusters.md.
         type: int
       addons_coredns_port:
@@ -30,7 +30,7 @@ argument_specs:
         choices: [53, 1053]
       addons_coredns_image:
         description:
-          - Image of CoreDNS. C(IMAGE@sha256:DIGEST) pins it.
+          - CoreDNS image. C(IMAGE@sha256:DIGEST) pins it.
           - By default the official image. It is pinned by its digest if the collection knows the digest and nodes pull from a registry.
         type: str
       addons_coredns_resources:
@@ -45,12 +45,12 @@ argument_specs:
             memory: 300Mi
       addons_corefile_template:
         description:
-          - Template of the configuration of CoreDNS. It is a file name in C(templates) of the role, or a path of your own.
+          - Template of the CoreDNS configuration. It is a file name in C(templates) of the role, or a path of your own.
         type: str
         default: Corefile.j2
       addons_coredns_template:
         description:
-          - Template of all objects of CoreDNS.
+          - Template of all CoreDNS objects.
         type: str
         default: coredns.yml.j2
       addons_metrics_server:
@@ -61,11 +61,11 @@ argument_specs:
         default: false
       addons_metrics_server_replicas:
         description:
-          - Number of metrics-server pods. Each runs on a master of its own. Their disruption budget allows one to be unavailable.
+          - Number of metrics-server pods. Each runs on a master of its own. Their PodDisruptionBudget allows one to be unavailable.
         type: int
       addons_metrics_server_image:
         description:
-          - Image of metrics-server. C(IMAGE@sha256:DIGEST) pins it.
+          - metrics-server image. C(IMAGE@sha256:DIGEST) pins it.
           - By default the official image. It is pinned by its digest if the collection knows the digest and nodes pull from a registry.
         type: str
       addons_metrics_server_resources:
@@ -78,7 +78,7 @@ argument_specs:
             memory: 200Mi
       addons_metrics_server_template:
         description:
-          - Template of all objects of metrics-server.
+          - Template of all metrics-server objects.
         type: str
         default: metrics-server.yml.j2
       addons_headlamp:
@@ -89,7 +89,7 @@ argument_specs:
         default: false
       addons_headlamp_image:
         description:
-          - Image of Headlamp. The digest pins it. The nodes pull it from its registry, also with C(artifacts_images=archives).
+          - Headlamp image. The digest pins it. The nodes pull it from its registry, also with C(artifacts_images=archives).
         type: str
         default: ghcr.io/headlamp-k8s/headlamp:v0.46.0@sha256:8a0ef97527544baa2b35825940ddf4db6e2d09c30cd5aa31fd269ff604cc8b75
       addons_headlamp_resources:
@@ -102,7 +102,7 @@ argument_specs:
             memory: 128Mi
       addons_headlamp_template:
         description:
-          - Template of all objects of Headlamp.
+          - Template of all Headlamp objects.
         type: str
         default: headlamp.yml.j2
       addons_files:
@@ -156,7 +156,7 @@ argument_specs:
         default: 180
       addons_pki_directory:
         description:
-          - Folder of the CAs on the control node. They sign a short-lived client certificate for each task that asks the API.
+          - PKI directory on the control node. They sign a short-lived client certificate for each task that asks the API.
         type: path
       addons_pki_passphrase:
         description:

@@ -1,21 +1,21 @@
 ---
-# Source of the files: official (upstream releases), mirror, or directory (a folder on the control node).
+# Source of the files: official (upstream releases), mirror, or directory (a directory on the control node).
 artifacts_source: official
 
 # URL of the mirror. It holds PACKAGE/VERSION/ARCHITECTURE/FILE, and may hold the SHA-256 of each file in FILE.sha256.
 artifacts_mirror: ""
 
-# Folder on the control node. It holds PACKAGE/VERSION/ARCHITECTURE/FILE.
+# Directory on the control node. It holds PACKAGE/VERSION/ARCHITECTURE/FILE.
 artifacts_directory: ""
 
-# Source of the container images: registry (the container runtime pulls them) or archives (from the same source as the programs).
+# Source of the container images: registry (the container runtime pulls them) or archives (from the same source as the binaries).
 artifacts_images: "{{ 'archives' if artifacts_source == 'directory' else 'registry' }}"
 
 # File that pins the SHA-256 of all installed files, in the format of sha256sum. Keep it in version control with the inventory.
-# Its name ends with .txt, because Ansible would read most other files in this folder as inventories.
+# Its name ends with .txt, because Ansible would read most other files in this directory as inventories.
 artifacts_lock_file: "{{ cluster_topology.directory }}/artifacts.lock.txt"
 
-# Packages to download even if neither the collection nor the lock file has the digests of their files, such as [flannel].
+# Packages to download even if neither the collection nor the checksum file has the checksums of their files, such as [flannel].
 artifacts_accept_unpinned: []
 
 # Cache of downloads on the control node. You can delete it at any time.
@@ -34,4 +34,4 @@ artifacts_state: present
 artifacts_refusals: []
 
 # No settings: the playbooks of the collection pass these parameters to the role.
-__artifacts_group: host_lacks_artifacts  # for the hosts that lack programs
+__artifacts_group: host_lacks_artifacts  # for the hosts that lack binaries

@@ -1,11 +1,11 @@
 ---
 argument_specs:
   main:
-    short_description: Install the programs and image archives of the cluster
+    short_description: Install the binaries and image archives of the cluster
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
-      - Installs the files that a host needs for its kind and architecture. Each version has its own folder.
+      - Installs the files that a host needs for its kind and architecture. Each version has its own directory.
       - Needs the facts C(cluster_topology) and C(host_observation).
   inventory:
     short_description: Variables to set in the inventory
@@ -32,13 +32,13 @@ argument_specs:
         default: ''
       artifacts_directory:
         description:
-          - Folder on the control node, which holds C(PACKAGE/VERSION/ARCHITECTURE/FILE).
+          - Directory on the control node, which holds C(PACKAGE/VERSION/ARCHITECTURE/FILE).
         type: str
         default: ''
       artifacts_images:
         description:
           - V(registry) lets the container runtime pull images.
-          - V(archives) takes them from the same source as the programs, which cannot be V(official).
+          - V(archives) takes them from the same source as the binaries, which cannot be V(official).
           - By default V(archives) with O(artifacts_source=directory), and V(registry) otherwise.
         type: str
         choices:
@@ -49,14 +49,14 @@ argument_specs:
           - File on the control node that pins the SHA-256 of each file.
           - It has the format of C(sha256sum).
           - A missing file is added when it is used for the first time.
-          - By default C(artifacts.lock.txt) in the folder of the inventory.
+          - By default C(artifacts.lock.txt) in the inventory directory.
           - V(none) turns it off. An empty value is refused.
         type: str
       artifacts_accept_unpinned:
         description:
-          - Packages to download even if neither the collection nor O(artifacts_lock_file) has the digests of their files.
+          - Packages to download even if neither the collection nor O(artifacts_lock_file) has the checksums of their files.
           - The download needs HTTPS. If a checksum is published beside a file, the file must have it.
-          - The lock file then pins the files, so this is needed once for each version.
+          - The checksum file then pins the files, so this is needed once for each version.
         type: list
         elements: str
         default: []

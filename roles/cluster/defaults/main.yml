@@ -1,16 +1,16 @@
 ---
 # Each variable has one value for the whole cluster. Set it in group_vars/all.yml.
 
-# Name of the cluster, in kubeconfigs and in the cluster token of etcd.
+# Cluster name, in kubeconfigs and in the etcd cluster token.
 cluster_name: kubernetes
 
 # DNS domain of the Services.
 cluster_domain: cluster.local
 
-# Version of Kubernetes. The minor versions 1.35, 1.36 and 1.37 are supported.
+# Kubernetes version. The minor versions 1.35, 1.36 and 1.37 are supported.
 cluster_version: 1.37.1
 
-# Versions of other packages, where they shall not be those that go with the version of Kubernetes.
+# Versions of other packages, where they shall not be those that go with the Kubernetes version.
 # docs/reference/versions.md lists the packages. Quote the versions.
 cluster_versions: {}
 
@@ -19,10 +19,10 @@ cluster_versions: {}
 cluster_pod_network: 10.244.0.0/16
 cluster_service_network: 10.96.0.0/16
 
-# IPv6 network of pods, such as fd00:10:244::/52. It makes a new cluster dual-stack. See docs/howto/dual-stack.md.
+# IPv6 pod network, such as fd00:10:244::/52. It makes a new cluster dual-stack. See docs/howto/dual-stack.md.
 cluster_pod_network_ipv6: ""
 
-# IPv6 network of Services in a dual-stack cluster, such as fd00:10:96::/112.
+# IPv6 Service network in a dual-stack cluster, such as fd00:10:96::/112.
 cluster_service_network_ipv6: ""
 
 # The pod network. With none, you bring a CNI of your own. It cannot change later. See docs/howto/own-cni.md.
@@ -44,21 +44,21 @@ cluster_size: 0
 # Where Events are stored: shared with all other objects, or in a separate etcd on the same hosts. With auto the size decides, except in older clusters.
 cluster_events_store: auto
 
-# With local, an API server prefers the member of etcd on its own host. With none it uses all members in turn.
+# With local, an API server prefers the etcd member on its own host. With none it uses all members in turn.
 # With auto it is local, except in older clusters and without cluster_api_balanced. A flag etcd-servers of your own always wins.
 cluster_etcd_preference: auto
 
-# Folder on the control node for all that runs write: CAs, records, kubeconfig and snapshots. Empty for the folder of the inventory.
+# Directory on the control node for all that runs write: CAs, records, kubeconfig and snapshots. Empty for the inventory directory.
 cluster_state_directory: ""
 
-# Whether a run restarts members of etcd and API servers only while it holds the lock on a majority of the masters and members.
+# Whether a run restarts etcd members and API servers only while it holds the run lock on a majority of the masters and members.
 cluster_lock_majority: true
 
-# Masters and members of etcd that are lost for good. A run then goes on although the inventory lacks them, or although no master can confirm that
+# Masters and etcd members that are lost for good. A run then goes on although the inventory lacks them, or although no master can confirm that
 # the inventory and pki are up to date. Set it for one run only. See docs/howto/team.md.
 cluster_lost_hosts: []
 
-# A folder that rclone reaches, such as BUCKET/production. It keeps the CAs, keys, records and backups of the cluster. See docs/howto/remote.md.
+# A directory that rclone reaches, such as BUCKET/production. It keeps the CAs, keys, records and backups of the cluster. See docs/howto/remote.md.
 cluster_remote: ""
 
 # Options of its backend, such as {type: s3, ...}. Without them, cluster_remote is an absolute path, or NAME:PATH of your own rclone.conf.
@@ -67,7 +67,7 @@ cluster_remote_settings: {}
 # Number of snapshots to keep there. 0 keeps all.
 cluster_remote_keep: 30
 
-# Whether to use the remote although it names other masters, or has lost archives. Set it for one run only.
+# Whether to use the backup storage although it names other masters, or has lost archives. Set it for one run only.
 cluster_remote_take_over: false
 
 # How many runs the playbook history lists.
@@ -93,14 +93,14 @@ cluster_api_balanced: true
 # More DNS names and addresses in the certificates of the API servers.
 cluster_api_names: []
 
-# Folder of the programs on the hosts. The files are in PACKAGE/VERSION below it.
+# Directory of the binaries on the hosts. The files are in PACKAGE/VERSION below it.
 cluster_binaries_directory: /opt/quorate
 
 # Whether an even number of etcd members is accepted.
 cluster_allow_even_etcd: false
 
 # Tasks files of yours that playbooks run before and after their own steps, such as {before_drain: "{{ inventory_dir }}/../hooks/drain.yml"}.
-# Keep them outside the folder of the inventory, because Ansible would read them as inventory.
+# Keep them outside the inventory directory, because Ansible would read them as inventory.
 cluster_hooks: {}
 
 # Files on the control node to which site --check and upgrade --check write their plan. See docs/howto/pipelines.md.
@@ -128,7 +128,7 @@ cluster_foreign_variables:
 
 # No settings: the playbooks of the collection pass these parameters to the role.
 __cluster_playbook: {}  # what the playbook says about itself, see the module topology
-__cluster_installs: false  # whether the playbook installs programs. Others do not need their folder
+__cluster_installs: false  # whether the playbook installs binaries. Others do not need their directory
 __cluster_saves_keys: false  # whether it saves an archive of the keys. Others do not need its passphrase
 __cluster_manifests: true  # whether the manifests of the inventory are read and checked
 __cluster_lock: true  # false: other runs may work on the cluster meanwhile

@@ -9,7 +9,7 @@ argument_specs:
     version_added: 1.0.0
     options:
       cluster_name:
-        description: Name of the cluster, in kubeconfigs and in the cluster token of etcd.
+        description: Cluster name, in kubeconfigs and in the etcd cluster token.
         type: str
         default: kubernetes
       cluster_domain:
@@ -17,12 +17,12 @@ argument_specs:
         type: str
         default: cluster.local
       cluster_version:
-        description: Version of Kubernetes. The minor versions 1.35, 1.36 and 1.37 are supported.
+        description: Kubernetes version. The minor versions 1.35, 1.36 and 1.37 are supported.
         type: str
         default: 1.37.1
       cluster_versions:
         description:
-          - Versions of other packages, where they shall not be those that go with the version of Kubernetes.
+          - Versions of other packages, where they shall not be those that go with the Kubernetes version.
           - The page docs/reference/versions.md lists the packages.
         type: dict
         default: {}
@@ -41,31 +41,31 @@ argument_specs:
         default: 0
       cluster_state_directory:
         description:
-          - Folder on the control node for all that runs write, such as C(pki), the records, the kubeconfig and the snapshots.
-          - It is an absolute path, and has to exist. Empty for the folder of the inventory.
+          - Directory on the control node for all that runs write, such as C(pki), the records, the kubeconfig and the snapshots.
+          - It is an absolute path, and has to exist. Empty for the inventory directory.
         type: path
         default: ''
       cluster_remote:
         description:
-          - A folder that rclone reaches, such as C(BUCKET/production). It keeps the CAs, keys, records and backups of the cluster. See docs/howto/remote.md.
+          - A directory that rclone reaches, such as C(BUCKET/production). It keeps the CAs, keys, records and backups of the cluster. See docs/howto/remote.md.
           - V(none) turns it off. An empty value from an expression or from C(-e) is refused.
         type: str
         default: ''
       cluster_remote_settings:
         description:
-          - The options of the backend of rclone, with its C(type).
+          - The options of the rclone backend, with its C(type).
           - Without them, O(cluster_remote) is an absolute path, or C(NAME:PATH) of your own C(rclone.conf).
         type: dict
         no_log: true
         default: {}
       cluster_remote_keep:
         description:
-          - Number of snapshots to keep on the remote. V(0) keeps all.
+          - Number of snapshots to keep in the backup storage. V(0) keeps all.
         type: int
         default: 30
       cluster_remote_take_over:
         description:
-          - Whether to use the remote although it names other masters or another cluster, or has lost archives. Set it for one run only.
+          - Whether to use the backup storage although it names other masters or another cluster, or has lost archives. Set it for one run only.
         type: bool
         default: false
       cluster_history_length:
@@ -75,7 +75,7 @@ argument_specs:
         default: 20
       cluster_lost_hosts:
         description:
-          - Masters and members of etcd that are lost for good. Set it for one run only.
+          - Masters and etcd members that are lost for good. Set it for one run only.
           - A run then goes on although the inventory lacks them, or although no master can confirm that the inventory and C(pki) are up to date.
             See docs/howto/team.md.
         type: list
@@ -83,7 +83,7 @@ argument_specs:
         default: []
       cluster_lock_majority:
         description:
-          - Whether a run restarts members of etcd and API servers only while it holds the lock on a majority of the masters and members.
+          - Whether a run restarts etcd members and API servers only while it holds the run lock on a majority of the masters and members.
           - Turn it off for one run, if most of them are unreachable and no other run is at work. See docs/howto/team.md.
         type: bool
         default: true
@@ -122,7 +122,7 @@ argument_specs:
         elements: str
         default: []
       cluster_binaries_directory:
-        description: Folder of the programs on the hosts. The files are in C(PACKAGE/VERSION) below it.
+        description: Directory of the binaries on the hosts. The files are in C(PACKAGE/VERSION) below it.
         type: path
         default: /opt/quorate
       cluster_allow_even_etcd:
@@ -162,7 +162,7 @@ argument_specs:
             description: When the node is drained.
             type: path
           new_spare:
-            description: When heal has no spare for a dead member of etcd. It makes a machine, and puts it into the group C(etcd_spares).
+            description: When heal has no spare for a dead etcd member. It makes a machine, and puts it into the group C(etcd_spares).
             type: path
       cluster_plan_json:
         description:
@@ -213,12 +213,12 @@ argument_specs:
           - node_exporter_*
       cluster_pod_network_ipv6:
         description:
-          - IPv6 network of pods, such as fd00:10:244::/52. It makes a new cluster dual-stack. See docs/howto/dual-stack.md.
+          - IPv6 pod network, such as fd00:10:244::/52. It makes a new cluster dual-stack. See docs/howto/dual-stack.md.
         type: str
         default: ""
       cluster_service_network_ipv6:
         description:
-          - IPv6 network of Services in a dual-stack cluster, such as fd00:10:96::/112.
+          - IPv6 Service network in a dual-stack cluster, such as fd00:10:96::/112.
         type: str
         default: ""
       cluster_network:
@@ -248,7 +248,7 @@ argument_specs:
         default: closed
       cluster_etcd_preference:
         description:
-          - With local, an API server prefers the member of etcd on its own host. With none it uses all members in turn.
+          - With local, an API server prefers the etcd member on its own host. With none it uses all members in turn.
           - With auto it is local, except in older clusters and without cluster_api_balanced. A flag etcd-servers of your own always wins.
         type: str
         choices: [auto, local, none]

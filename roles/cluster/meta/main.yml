@@ -2,7 +2,7 @@
 galaxy_info:
   role_name: cluster
   author: quorate.kubernetes contributors
-  description: Checks the inventory and all variables, and computes the topology of the cluster
+  description: Checks the inventory and all variables, and computes the cluster topology
   company: quorate
   license: GPL-3.0-or-later
   min_ansible_version: "2.18"

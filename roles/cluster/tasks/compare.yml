@@ -1,4 +1,4 @@
 ---
-- name: Compare programs, certificates and components
+- name: Compare binaries, certificates and components
   quorate.kubernetes.compare_host:
   register: __cluster_comparison

@@ -2,7 +2,7 @@
 - name: Check the inventory, and take its lock if the run needs it
   ansible.builtin.import_tasks: check.yml
 
-- name: Take the lock of the cluster, if the run needs it, and read the records
+- name: Take the run lock, if the run needs it, and read the records
   quorate.kubernetes.cluster_lock:
     state: "{{ 'claimed' if __cluster_lock else 'read' }}"
     host: "{{ __cluster_lock_host }}"

@@ -1,11 +1,11 @@
 ---
-- name: Load the variables of flannel
+- name: Load the flannel variables
   ansible.builtin.import_role:
     name: quorate.kubernetes.flannel
     tasks_from: definition
     public: true
 
-- name: Check all hosts, and if there are errors, their programs too
+- name: Check all hosts, and if there are errors, their binaries too
   block:
     # It checks all hosts together, also without run_once. With run_once Ansible would run the rescue section on one host only.
     - name: Check the hosts, settings and versions
@@ -16,7 +16,7 @@
         flannel_network: "{{ flannel_configuration if 'node' in cluster_topology.hosts[inventory_hostname].kinds else {} }}"
   # So that one run reports all errors. Without errors, a later task looks for missing programs and downloads them.
   rescue:
-    - name: Find missing programs
+    - name: Find missing binaries
       ansible.builtin.include_role:
         name: quorate.kubernetes.artifacts
         tasks_from: fetch

@@ -1,5 +1,5 @@
 ---
-- name: Create the users of the pod network, although the limit of the run leaves out all members
+- name: Create the etcd users of the pod network
   ansible.builtin.include_role:
     name: "quorate.kubernetes.{{ cluster_topology.network.plugin }}"
     tasks_from: network

@@ -6,7 +6,7 @@ argument_specs:
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Defines the unit of the container runtime, and a unit that imports image archives. The role workers starts them.
-      - Needs the facts C(cluster_topology) and C(host_observation), and the programs of the role artifacts.
+      - Needs the facts C(cluster_topology) and C(host_observation), and the binaries of the role artifacts.
   inventory:
     short_description: Variables to set in the inventory
     description:
@@ -37,7 +37,7 @@ argument_specs:
       container_runtime_classes:
         description:
           - Further OCI runtimes, by the C(handler) of their RuntimeClass. Docker does not support them.
-          - C(path) is the program. All other settings are in the format of the container runtime.
+          - C(path) is the binary. All other settings are in the format of the container runtime.
         type: dict
         default: {}
       container_runtime_config:
@@ -48,17 +48,17 @@ argument_specs:
         default: {}
       container_runtime_unit_template:
         description:
-          - Template of the unit of containerd. It is a file name in C(templates) of the role, or a path of your own.
+          - Template of the containerd unit. It is a file name in C(templates) of the role, or a path of your own.
         type: str
         default: containerd.service.j2
       container_runtime_crio_unit_template:
         description:
-          - Template of the unit of CRI-O.
+          - Template of the CRI-O unit.
         type: str
         default: crio.service.j2
       container_runtime_docker_unit_template:
         description:
-          - Template of the unit of Docker.
+          - Template of the Docker unit.
         type: str
         default: docker.service.j2
       container_runtime_cri_dockerd_unit_template:

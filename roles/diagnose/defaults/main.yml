@@ -5,9 +5,9 @@ diagnose_hosts: []
 # Most lines of the journal of each unit.
 diagnose_lines: 1000
 
-# Folder on the control node for the archive.
+# Directory on the control node for the archive.
 diagnose_directory: "{{ cluster_topology.directory }}/status"
 
-# Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
+# PKI directory on the control node, and the passphrase of their keys. By default those of the role pki.
 diagnose_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 diagnose_pki_passphrase: "{{ pki_passphrase | default('') }}"

@@ -24,12 +24,12 @@ argument_specs:
         default: 1000
       diagnose_directory:
         description:
-          - Folder on the control node for the archive. By default C(status) in the folder of the inventory.
-          - If Ansible would read the default folder as inventory, the archive goes to C(.status) beside it.
+          - Directory on the control node for the archive. By default C(status) in the inventory directory.
+          - If Ansible would read the default directory as inventory, the archive goes to C(.status) beside it.
         type: path
       diagnose_pki_directory:
         description:
-          - Folder of the CAs on the control node. By default that of the role pki.
+          - PKI directory on the control node. By default that of the role pki.
         type: path
       diagnose_pki_passphrase:
         description:

@@ -14,8 +14,8 @@ argument_specs:
       drill_snapshot:
         description:
           - Snapshot to drill. Set it for one run only. Only drills of V(latest) are recorded for C(status) and the alerts.
-          - V(latest) is the newest one in C(cluster_remote). Without a remote it is the newest one on the control node.
-          - Anything else is the path of a file on the control node. Relative paths start at the folder of the inventory, or at cluster_state_directory.
+          - V(latest) is the newest one in C(cluster_remote). Without backup storage it is the newest one on the control node.
+          - Anything else is the path of a file on the control node. Relative paths start at the inventory directory, or at cluster_state_directory.
         type: str
         default: latest
       drill_timeout:
@@ -30,7 +30,7 @@ argument_specs:
         default: true
       drill_schedule:
         description:
-          - When the timer runs, as C(OnCalendar) of systemd. Choose a time at which no other run holds the lock of the cluster.
+          - When the timer runs, as C(OnCalendar) of systemd. Choose a time at which no other run holds the run lock.
         type: str
         default: Tue 10:00
       drill_unit:

@@ -1,20 +1,20 @@
 ---
-# Folder of the data.
+# Data directory.
 etcd_data_directory: /var/lib/etcd
 
-# Folder of the write-ahead log, for example the mount point of a faster disk. By default the log is with the data.
+# Directory of the write-ahead log, for example the mount point of a faster disk. By default the log is with the data.
 etcd_log_directory: ""
 
 # Maximum size of the database, in bytes. etcd recommends at most 8 GiB.
 etcd_quota_bytes: "{{ cluster_topology.by_size.etcd_quota_bytes }}"
 
-# Flags of etcd, merged over those of the collection. Set one to null to remove it.
+# etcd flags, merged over those of the collection. Set one to null to remove it.
 etcd_flags: {}
 
 # Template of the unit.
 etcd_unit_template: etcd.service.j2
 
-# Folder of the data and template of the unit of the etcd for Events. See cluster_events_store.
+# Data directory and template of the unit of the etcd for Events. See cluster_events_store.
 etcd_events_directory: /var/lib/etcd-events
 etcd_events_unit_template: etcd-events.service.j2
 
@@ -24,11 +24,11 @@ etcd_ready_timeout: 90
 # Whether a cluster of one or two members may be down while a member restarts.
 etcd_accept_downtime: "{{ cluster_topology.etcd | length == 1 }}"
 
-# Folder of the snapshots on a member, and the number of snapshots to keep there. Snapshots contain every Secret of the cluster.
+# Directory of the snapshots on a member, and the number of snapshots to keep there. Snapshots contain every Secret of the cluster.
 etcd_snapshot_directory: /var/lib/quorate/snapshots
 etcd_snapshot_keep: 7
 
-# Folder on the control node to which snapshots are copied (empty for none), and the number of snapshots to keep there. 0 keeps all.
+# Directory on the control node to which snapshots are copied (empty for none), and the number of snapshots to keep there. 0 keeps all.
 etcd_snapshot_destination: "{{ cluster_topology.directory }}/snapshots"
 etcd_snapshot_destination_keep: 30
 

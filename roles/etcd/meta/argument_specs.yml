@@ -14,13 +14,13 @@ argument_specs:
     options:
       etcd_data_directory:
         description:
-          - Folder of the data.
+          - Data directory.
           - To change it, move the data of one member after the other, as docs/howto/maintain-etcd.md describes.
         type: path
         default: /var/lib/etcd
       etcd_log_directory:
         description:
-          - Folder of the write-ahead log, for example the mount point of a faster disk. Only etcd may use it. By default the log is with the data.
+          - Directory of the write-ahead log, for example the mount point of a faster disk. Only etcd may use it. By default the log is with the data.
           - To change it, move the data of one member after the other, as docs/howto/maintain-etcd.md describes.
           - A snapshot can be restored only if it is empty.
         type: str
@@ -33,7 +33,7 @@ argument_specs:
         type: int
       etcd_flags:
         description:
-          - Flags of etcd by name, without dashes. They are merged over those of the collection.
+          - etcd flags by name, without dashes. They are merged over those of the collection.
           - Set one to null to remove it.
         type: dict
         default: {}
@@ -44,7 +44,7 @@ argument_specs:
         default: etcd.service.j2
       etcd_events_directory:
         description:
-          - Folder of the data of the etcd for Events. See C(cluster_events_store).
+          - Data directory of the etcd for Events. See C(cluster_events_store).
         type: path
         default: /var/lib/etcd-events
       etcd_events_unit_template:
@@ -64,7 +64,7 @@ argument_specs:
         type: bool
       etcd_snapshot_directory:
         description:
-          - Folder of the snapshots on a member.
+          - Directory of the snapshots on a member.
         type: path
         default: /var/lib/quorate/snapshots
       etcd_snapshot_keep:
@@ -104,8 +104,8 @@ argument_specs:
         default: etcd-snapshot.timer.j2
       etcd_snapshot_destination:
         description:
-          - Folder on the control node to which snapshots are copied. They contain every Secret of the cluster.
-          - Empty for no copy. By default C(snapshots) in the folder of the inventory.
+          - Directory on the control node to which snapshots are copied. They contain every Secret of the cluster.
+          - Empty for no copy. By default C(snapshots) in the inventory directory.
           - V(none) turns it off. An empty value from an expression or from C(-e) is refused.
         type: path
       etcd_snapshot_destination_keep:

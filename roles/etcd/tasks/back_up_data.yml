@@ -1,5 +1,5 @@
 ---
-- name: Back up the data of etcd on the host
+- name: Back up the etcd data on the host
   quorate.kubernetes.etcd_member:
     name: "{{ inventory_hostname }}"
     endpoint: ""

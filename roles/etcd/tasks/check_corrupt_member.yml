@@ -1,5 +1,5 @@
 ---
-- name: Read the members and alarms of etcd
+- name: Read the etcd members and alarms
   quorate.kubernetes.etcd_info:
     endpoints: "{{ __etcd_other_endpoints }}"
   register: etcd_alarms

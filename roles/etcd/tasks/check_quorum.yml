@@ -1,5 +1,5 @@
 ---
-- name: Wait until this run holds the lock of the cluster
+- name: Wait until this run holds the run lock
   quorate.kubernetes.cluster_lock:
     state: held
     majority: "{{ cluster_lock_majority | default(true) }}"
@@ -19,7 +19,7 @@
     ignore_alarms: [NOSPACE]
   register: etcd_before_restart
 
-- name: Check that this run still holds the lock of the cluster
+- name: Check that this run still holds the run lock
   quorate.kubernetes.cluster_lock:
     state: held
     majority: "{{ cluster_lock_majority | default(true) }}"

@@ -44,5 +44,5 @@
 
 - name: Report where the former data is
   ansible.builtin.debug:
-    msg: "The former data of etcd on this host is in {{ etcd_restored.data_moved_to }}. Delete it when you no longer need it."
+    msg: "The former etcd data on this host is in {{ etcd_restored.data_moved_to }}. Delete it when you no longer need it."
   when: etcd_restored.data_moved_to is defined

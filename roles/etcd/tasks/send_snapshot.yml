@@ -1,5 +1,5 @@
 ---
-- name: Send the snapshot to the remote, and verify it there
+- name: Send the snapshot to the backup storage, and verify it there
   quorate.kubernetes.remote_snapshot:
     path: "{{ __etcd_saved.fetched.path | default(__etcd_saved.path) }}"
     remote: "{{ cluster_topology.remote.path }}"

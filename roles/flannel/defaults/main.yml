@@ -3,11 +3,11 @@
 flannel_store: kubernetes
 flannel_etcd_prefix: /coreos.com/network
 
-# Backend of flannel: vxlan, host-gw if all nodes are in one layer 2 network, or wireguard to encrypt the packets.
+# flannel backend: vxlan, host-gw if all nodes are in one layer 2 network, or wireguard to encrypt the packets.
 flannel_backend:
   Type: vxlan
 
-# More keys of the network configuration of flannel, such as EnableNFTables. SubnetLen works only with the store etcd.
+# More keys of the flannel network configuration, such as EnableNFTables. SubnetLen works only with the store etcd.
 # They are merged over those of the collection. Set one to null to remove it.
 flannel_network: {}
 

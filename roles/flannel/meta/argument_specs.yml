@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Run flannel as the network of pods
+    short_description: Run flannel as the pod network
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
@@ -23,18 +23,18 @@ argument_specs:
         default: kubernetes
       flannel_etcd_prefix:
         description:
-          - Prefix of the keys of flannel in etcd.
+          - Prefix of the flannel keys in etcd.
         type: str
         default: /coreos.com/network
       flannel_backend:
         description:
-          - Backend of flannel. Its C(Type) is C(vxlan), C(host-gw) if all nodes are in one layer 2 network, or C(wireguard) to encrypt the packets.
+          - flannel backend. Its C(Type) is C(vxlan), C(host-gw) if all nodes are in one layer 2 network, or C(wireguard) to encrypt the packets.
         type: dict
         default:
           Type: vxlan
       flannel_network:
         description:
-          - More keys of the network configuration of flannel, such as C(EnableNFTables). They are merged over C(Network) and C(Backend).
+          - More keys of the flannel network configuration, such as C(EnableNFTables). They are merged over C(Network) and C(Backend).
           - Set one to null to remove it.
           - C(SubnetLen), C(SubnetMin) and C(SubnetMax) work only with O(flannel_store=etcd). Otherwise Kubernetes assigns the subnets.
           - C(Network) is always C(cluster_pod_network).

@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: quorate.kubernetes contributors
-  description: flannel as the network of pods
+  description: flannel as the pod network
   license: GPL-3.0-or-later
   min_ansible_version: "2.18"
 dependencies: []

@@ -1,11 +1,11 @@
 ---
 argument_specs:
   main:
-    short_description: Replace dead members of etcd with spares
+    short_description: Replace dead etcd members with spares
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
-      - Asks every member of etcd for its status, and decides whether members are replaced. The playbook C(heal) uses its entry points in their order.
+      - Asks every etcd member for its status, and decides whether members are replaced. The playbook C(heal) uses its entry points in their order.
       - Changes nothing if that is not safe, for example without quorum.
   inventory:
     short_description: Variables to set in the inventory
@@ -77,6 +77,6 @@ argument_specs:
       heal_watcher_user:
         description:
           - User that runs the watcher. By default the user who installs it.
-          - The user needs the SSH keys, and write access to the folder of the inventory.
+          - The user needs the SSH keys, and write access to the inventory directory.
           - An empty value is refused.
         type: str

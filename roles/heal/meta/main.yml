@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: quorate.kubernetes contributors
-  description: Replaces dead members of etcd with spares
+  description: Replaces dead etcd members with spares
   license: GPL-3.0-or-later
   min_ansible_version: "2.18"
 dependencies: []

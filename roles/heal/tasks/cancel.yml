@@ -1,5 +1,5 @@
 ---
-- name: Take the lock
+- name: Take the run lock
   ansible.builtin.include_role:
     name: quorate.kubernetes.cluster
     tasks_from: lock

@@ -7,7 +7,7 @@
   run_once: true
   register: heal_spares
 
-- name: Take the lock, and compute the topology with the spares
+- name: Take the run lock, and compute the topology with the spares
   ansible.builtin.include_role:
     name: quorate.kubernetes.cluster
     tasks_from: lock

@@ -1,5 +1,5 @@
 ---
-# Template of the configuration of haproxy.
+# Template of the haproxy configuration.
 load_balancer_config_template: haproxy.cfg.j2
 
 # Template of the unit.

@@ -15,7 +15,7 @@ argument_specs:
     options:
       load_balancer_config_template:
         description:
-          - Template of the configuration of haproxy. It is a file name in C(templates) of the role, or a path of your own.
+          - Template of the haproxy configuration. It is a file name in C(templates) of the role, or a path of your own.
           - Your own template needs the comment with the digest of the CAs, so that haproxy reloads if they change.
         type: str
         default: haproxy.cfg.j2

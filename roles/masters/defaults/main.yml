@@ -11,7 +11,7 @@ masters_controllers:
 # KubeSchedulerConfiguration, merged over that of the collection.
 masters_scheduler_config: {}
 
-# Audit policy (audit.k8s.io/v1), and folder of the audit log.
+# Audit policy (audit.k8s.io/v1), and directory of the audit log.
 masters_audit_policy: "{{ __masters_audit_policy }}"
 masters_audit_directory: /var/log/kubernetes/kube-apiserver
 
@@ -54,9 +54,9 @@ masters_etcd_balancer_unit_template: etcd-load-balancer.service.j2
 # load_balancer_check_interval.
 masters_shutdown_delay: "{{ cluster_topology.by_size.masters_shutdown_delay }}"
 
-# Seconds to wait for each program to become ready.
+# Seconds to wait for each component to become ready.
 masters_ready_timeout: 90
 
-# Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
+# PKI directory on the control node, and the passphrase of their keys. By default those of the role pki.
 masters_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 masters_pki_passphrase: "{{ pki_passphrase | default('') }}"

@@ -14,7 +14,7 @@ argument_specs:
     options:
       masters_api_server_flags:
         description:
-          - Flags of the API server by name, without dashes. They are merged over those of the collection.
+          - API server flags by name, without dashes. They are merged over those of the collection.
           - Set one to null to remove it.
         type: dict
         default: {}
@@ -48,7 +48,7 @@ argument_specs:
         type: dict
       masters_audit_directory:
         description:
-          - Folder of the audit log.
+          - Directory of the audit log.
         type: path
         default: /var/log/kubernetes/kube-apiserver
       masters_authentication_config:
@@ -101,7 +101,7 @@ argument_specs:
         default: true
       masters_api_server_unit_template:
         description:
-          - Template of the unit of the API server. It is a file name in C(templates) of the role, or a path of your own.
+          - Template of the API server unit. It is a file name in C(templates) of the role, or a path of your own.
         type: str
         default: kube-apiserver.service.j2
       masters_controller_manager_unit_template:
@@ -125,12 +125,12 @@ argument_specs:
         type: str
       masters_ready_timeout:
         description:
-          - Seconds to wait for each program to become ready.
+          - Seconds to wait for each component to become ready.
         type: int
         default: 90
       masters_pki_directory:
         description:
-          - Folder of the CAs on the control node.
+          - PKI directory on the control node.
           - By default that of the role pki.
         type: str
       masters_pki_passphrase:

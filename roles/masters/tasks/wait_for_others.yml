@@ -1,5 +1,5 @@
 ---
-- name: Wait until this run holds the lock of the cluster
+- name: Wait until this run holds the run lock
   quorate.kubernetes.cluster_lock:
     state: held
     majority: "{{ cluster_lock_majority | default(true) }}"
@@ -14,7 +14,7 @@
   # Starting an API server that is down makes nothing worse, so it needs no check.
   when: __masters_others | length > 0 and __masters_api_server_runs
 
-- name: Check that this run still holds the lock of the cluster
+- name: Check that this run still holds the run lock
   quorate.kubernetes.cluster_lock:
     state: held
     majority: "{{ cluster_lock_majority | default(true) }}"

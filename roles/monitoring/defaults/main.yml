@@ -8,12 +8,12 @@ monitoring_proxy_config_template: metrics-proxy.cfg.j2
 # Template of the unit that writes metrics of certificates, components and snapshots.
 monitoring_host_metrics_unit_template: host-metrics.service.j2
 
-# Folder on the control node for the files of the playbook monitoring. By default in the folder of the inventory.
+# Directory on the control node for the files of the playbook monitoring. By default in the inventory directory.
 monitoring_directory: "{{ cluster_topology.directory }}/monitoring"
 
 # Where the readers of an alert find the page docs/alerts.md, such as its URL in your copy of the repository.
 monitoring_runbook_url: ansible_collections/quorate/kubernetes/docs/alerts.md
 
-# Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
+# PKI directory on the control node, and the passphrase of their keys. By default those of the role pki.
 monitoring_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 monitoring_pki_passphrase: "{{ pki_passphrase | default('') }}"

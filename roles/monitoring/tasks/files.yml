@@ -5,7 +5,7 @@
     fail_msg: "Nothing was written, because no host gives access to its metrics. Set node_metrics: true in group_vars/all.yml, and run site"
     quiet: true
 
-- name: Create the folder
+- name: Create the directory
   ansible.builtin.file:
     path: "{{ monitoring_directory }}"
     state: directory

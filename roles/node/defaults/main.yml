@@ -1,5 +1,5 @@
 ---
-# Programs that kubelet, kube-proxy and flannel call, and the package of each in Debian. A package is installed only if its program is missing.
+# Binaries that kubelet, kube-proxy and flannel call, and the package of each in Debian. A package is installed only if its binary is missing.
 node_packages:
   conntrack: conntrack
   iptables: iptables

@@ -16,9 +16,9 @@ argument_specs:
     options:
       node_packages:
         description:
-          - Programs that kubelet, kube-proxy and flannel call, and the package of each in Debian. A package is installed only if its program is missing.
+          - Binaries that kubelet, kube-proxy and flannel call, and the package of each in Debian. A package is installed only if its binary is missing.
           - In the RHEL family, some packages have another name, such as C(conntrack-tools). The role knows them.
-          - A host that is only a member of etcd needs nothing but openssl.
+          - A host that is only an etcd member needs nothing but openssl.
         type: dict
         default:
           conntrack: conntrack

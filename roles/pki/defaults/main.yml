@@ -1,12 +1,12 @@
 ---
-# Folder of the CAs on the control node. By default in the folder of the inventory. Keep a backup, because it cannot be created again.
-# To use your own CAs, put ca.crt and ca.key into its folders kubernetes, etcd and front_proxy before the first run.
+# PKI directory on the control node. By default in the inventory directory. Keep a backup, because it cannot be created again.
+# To use your own CAs, put ca.crt and ca.key into its directories kubernetes, etcd and front_proxy before the first run.
 pki_directory: "{{ cluster_topology.directory }}/pki"
 
 # Passphrase that encrypts the keys in pki_directory. At least 16 characters. Keep it in a vault.
 pki_passphrase: ""
 
-# Whether a job of CI or AWX may write CAs and keys to its workspace, although the cluster has no remote.
+# Whether a CI job or AWX may write CAs and keys to its workspace, although the cluster has no backup storage.
 pki_allow_workspace: false
 
 # Days that certificates and CAs are valid, and days before its expiry when a certificate is renewed.
@@ -55,7 +55,7 @@ pki_user_days: 30
 pki_user_namespace: ""
 pki_user_role: edit
 
-# Encrypted archives of pki_directory, which the playbook backup saves: their folder, the number to keep, and their passphrase.
+# Encrypted archives of pki_directory, which the playbook backup saves: their directory, the number to keep, and their passphrase.
 # Without a passphrase no archive is saved. Keep the passphrase in another place than the archives.
 pki_archive_directory: "{{ cluster_topology.directory }}/snapshots"
 pki_archive_keep: 7
@@ -75,11 +75,11 @@ pki_backup_failure_unit: "{{ pki_renewal_failure_unit }}"
 pki_backup_unit_template: backup.service.j2
 pki_backup_timer_template: backup.timer.j2
 
-# Whether a timer is installed only after a trial as its user and with its environment has found the secrets, the remote and a master.
+# Whether a timer is installed only after a trial as its user and with its environment has found the secrets, the backup storage and a master.
 pki_timer_check: true
 
 # No settings: the playbooks of the collection pass these parameters to the role.
 __pki_confirmed_only: false  # whether only keys that masters have confirmed are archived
-__pki_remote_required: all  # what has to reach the remote: all, pki or none
+__pki_remote_required: all  # what has to reach the backup storage: all, pki or none
 __pki_renew_only: false  # whether certificates keep their names
 __pki_restores: false

@@ -11,7 +11,7 @@ argument_specs:
     options:
       pki_directory:
         description:
-          - Folder of the CAs on the control node. By default in the folder of the inventory. Keep a backup, because it cannot be created again.
+          - PKI directory on the control node. By default in the inventory directory. Keep a backup, because it cannot be created again.
         type: path
         default: '{{ cluster_topology.directory }}/pki'
       pki_passphrase:
@@ -122,12 +122,12 @@ argument_specs:
       pki_timer_check:
         description:
           - Whether a timer of the control node is installed only after a trial as its user and with its environment.
-          - The trial reads the inventory with its secrets and the remote, and logs in to a master. A template of your own for the service is not tried.
+          - The trial reads the inventory with its secrets and the backup storage, and logs in to a master. A template of your own for the service is not tried.
         type: bool
         default: true
       pki_allow_workspace:
         description:
-          - Whether a job of CI or AWX may write CAs and keys to its workspace, although the cluster has no remote.
+          - Whether a CI job or AWX may write CAs and keys to its workspace, although the cluster has no backup storage.
           - Set it if the job saves O(pki_directory), or if the cluster is only a test.
         type: bool
         default: false
@@ -149,7 +149,7 @@ argument_specs:
         default: 3650
       pki_admin_kubeconfig:
         description:
-          - Kubeconfig of the administrator on the control node. By default in the folder of the inventory.
+          - Kubeconfig of the administrator on the control node. By default in the inventory directory.
           - Empty for none.
         type: path
         default: '{{ cluster_topology.directory }}/admin.kubeconfig'
@@ -199,8 +199,8 @@ argument_specs:
         default: edit
       pki_archive_directory:
         description:
-          - Folder on the control node for the encrypted archives of O(pki_directory), which the playbook backup saves.
-          - By default that of the snapshots of etcd.
+          - Directory on the control node for the encrypted archives of O(pki_directory), which the playbook backup saves.
+          - By default that of the etcd snapshots.
         type: path
         default: '{{ cluster_topology.directory }}/snapshots'
       pki_archive_keep:

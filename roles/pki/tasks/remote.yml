@@ -1,5 +1,5 @@
 ---
-- name: Keep the CAs, keys and records on the remote
+- name: Keep the CAs, keys and records in the backup storage
   quorate.kubernetes.remote_state:
     pki_directory: "{{ pki_directory }}"
     passphrase: "{{ pki_archive_passphrase }}"

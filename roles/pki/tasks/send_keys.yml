@@ -1,5 +1,5 @@
 ---
-- name: Compare the folder with the remote
+- name: Compare the directory with the backup storage
   ansible.builtin.import_tasks: remote.yml
   vars:
     __pki_remote_required: pki

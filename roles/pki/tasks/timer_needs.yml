@@ -7,7 +7,7 @@
   vars:
     __pki_timer_lacks: "{{ __pki_timer_needs | reject('in', __pki_timer_has) | list }}"
 
-- name: Check that the timer can read the remote
+- name: Check that the timer can read the backup storage
   ansible.builtin.assert:
     that: not cluster_topology.remote.problem | default('')
     fail_msg: "{{ cluster_topology.remote.problem | default('') }}"

@@ -13,7 +13,7 @@ pools_batch: "{{ upgrade_batch | default(workers_batch | default(1)) }}"
 # Seconds in which a node has to download and apply a revision.
 pools_ready_timeout: 600
 
-# Folder on the control node for the files of the playbook user_data.
+# Directory on the control node for the files of the playbook user_data.
 pools_user_data_directory: "{{ cluster_topology.directory }}/user_data"
 
 # Template of the unit of the agent, which is a part of the user data.
@@ -22,7 +22,7 @@ pools_agent_unit_template: pool-agent.service.j2
 # Template of the RBAC rules and the admission policy of pools.
 pools_access_template: pool-access.yml.j2
 
-# Folder of the CAs on the control node. By default that of the role pki.
+# PKI directory on the control node. By default that of the role pki.
 pools_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 
 # Passphrase of the keys there. By default that of the role pki.

@@ -27,7 +27,7 @@ argument_specs:
         type: int
         default: 600
       pools_user_data_directory:
-        description: Folder on the control node for the files of the playbook user_data.
+        description: Directory on the control node for the files of the playbook user_data.
         type: path
       pools_agent_unit_template:
         description: Template of the unit of the agent, which is a part of the user data.
@@ -38,7 +38,7 @@ argument_specs:
         type: str
         default: pool-access.yml.j2
       pools_pki_directory:
-        description: Folder of the CAs on the control node. By default that of the role pki.
+        description: PKI directory on the control node. By default that of the role pki.
         type: path
       pools_pki_passphrase:
         description: Passphrase of the keys there. By default that of the role pki.

@@ -8,7 +8,7 @@
     __masters_api_server_runs: true
   when: "'master' in __reboot_kinds"
 
-- name: Check that the other members of etcd keep their quorum
+- name: Check that the other etcd members keep their quorum
   ansible.builtin.include_role:
     name: quorate.kubernetes.etcd
     tasks_from: check_quorum

@@ -21,7 +21,7 @@
     stopped: "{{ reboot_done.elapsed }}"
     wait: "{{ reboot_timeout }}"
 
-- name: Wait until all members of etcd agree
+- name: Wait until all etcd members agree
   ansible.builtin.include_role:
     name: quorate.kubernetes.etcd
     tasks_from: confirm

@@ -1,5 +1,5 @@
 ---
-# Hosts to remove from the cluster, and hosts of which only the member of etcd is removed. Lists, or names separated by commas.
+# Hosts to remove from the cluster, and hosts of which only the etcd member is removed. Lists, or names separated by commas.
 # Set them for one run only: -e remove_hosts=w2,m3
 remove_hosts: []
 remove_members: []
@@ -15,6 +15,6 @@ remove_drain_timeout: 300
 remove_drain_emptydir: true
 remove_drain_unmanaged: false
 
-# Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
+# PKI directory on the control node, and the passphrase of their keys. By default those of the role pki.
 remove_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 remove_pki_passphrase: "{{ pki_passphrase | default('') }}"

@@ -19,7 +19,7 @@ argument_specs:
         default: []
       remove_members:
         description:
-          - Hosts of which only the member of etcd is removed. They keep their other components.
+          - Hosts of which only the etcd member is removed. They keep their other components.
         type: raw
         default: []
       remove_compromised:
@@ -31,7 +31,7 @@ argument_specs:
         default: false
       remove_pki_directory:
         description:
-          - Folder of the CAs on the control node.
+          - PKI directory on the control node.
           - By default that of the role pki.
         type: path
       remove_pki_passphrase:

@@ -6,12 +6,12 @@
   # A unit of this name that somebody else has installed is not among them.
   when: "'etcd-events' in ansible_facts.host_observation.components"
 
-- name: Back up the data of etcd
+- name: Back up the etcd data
   ansible.builtin.import_role:
     name: quorate.kubernetes.etcd
     tasks_from: back_up_data
 
-- name: Remove the unit of etcd
+- name: Remove the etcd unit
   quorate.kubernetes.components:
     components:
       - name: etcd
@@ -24,7 +24,7 @@
       /usr/local/lib/quorate/save_snapshot.py: ""
     state: absent
 
-- name: Delete the keys of etcd
+- name: Delete the etcd keys
   quorate.kubernetes.builtin:
     module: file
     arguments:

@@ -1,5 +1,5 @@
 ---
-- name: Query the remaining members of etcd
+- name: Query the remaining etcd members
   quorate.kubernetes.etcd_info:
     endpoints: "{{ cluster_topology.etcd_urls.values() | list }}"
     wait: 10

@@ -3,7 +3,7 @@
   ansible.builtin.assert:
     that: (__remove_hosts + __remove_members) | length > 0
     fail_msg: >-
-      Nothing was changed, because no hosts are named. Remove hosts with -e remove_hosts=NAME,NAME. Remove only their members of etcd with
+      Nothing was changed, because no hosts are named. Remove hosts with -e remove_hosts=NAME,NAME. Remove only their etcd members with
       -e remove_members=NAME,NAME.
     quiet: true
   # One answer for all hosts.

@@ -2,23 +2,23 @@
 # Confirms the reset, which deletes local data. Set it for one run only: -e reset_confirmed=true
 reset_confirmed: false
 
-# Whether to delete the data of etcd, audit logs and snapshots on the hosts. By default they are renamed and kept.
+# Whether to delete the etcd data, audit logs and snapshots on the hosts. By default they are renamed and kept.
 reset_delete_data: false
 
-# Whether to rename the CAs, kubeconfigs and the lock file on the control node. Only for a reset of the whole cluster. They are never deleted.
+# Whether to rename the CAs, kubeconfigs and the checksum file on the control node. Only for a reset of the whole cluster. They are never deleted.
 reset_delete_pki: false
 
 # Whether to continue if the rest of the cluster would lose its quorum or does not answer. The rest of the cluster may be lost.
 reset_force: false
 
-# Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
+# PKI directory on the control node, and the passphrase of their keys. By default those of the role pki.
 reset_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 reset_pki_passphrase: "{{ pki_passphrase | default('') }}"
 
 # Seconds to wait for processes of pods to stop before they are killed.
 reset_grace_period: 10
 
-# Folders with the data of pods. All mounts in them are unmounted, then they are deleted.
+# Directories with the data of pods. All mounts in them are unmounted, then they are deleted.
 reset_runtime_directories:
   - "{{ (workers_kubelet_flags | default({}) | quorate.kubernetes.as_mapping)['root-dir'] | default('/var/lib/kubelet') }}"
   - "{{ (container_runtime_config | default({}) | quorate.kubernetes.as_mapping).root | default('/var/lib/containerd') }}"
@@ -30,7 +30,7 @@ reset_runtime_directories:
   - /var/log/containers
   - /opt/containerd
 
-# Files and folders that reset_delete_pki renames.
+# Files and directories that reset_delete_pki renames.
 reset_control_node_paths:
   - "{{ reset_pki_directory }}"
   - "{{ pki_admin_kubeconfig | default(cluster_topology.directory ~ '/admin.kubeconfig') }}"

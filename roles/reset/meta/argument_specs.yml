@@ -5,7 +5,7 @@ argument_specs:
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
-      - Stops and removes everything that the records on the host name. Data of etcd, audit logs and snapshots are renamed and kept.
+      - Stops and removes everything that the records on the host name. etcd data, audit logs and snapshots are renamed and kept.
   inventory:
     short_description: Variables to set in the inventory
     description:
@@ -13,7 +13,7 @@ argument_specs:
     options:
       reset_delete_data:
         description:
-          - Whether to delete the data of etcd, audit logs and snapshots on the hosts. By default they are renamed and kept.
+          - Whether to delete the etcd data, audit logs and snapshots on the hosts. By default they are renamed and kept.
         type: bool
         default: false
       reset_grace_period:
@@ -23,7 +23,7 @@ argument_specs:
         default: 10
       reset_runtime_directories:
         description:
-          - Folders with the data of pods. All mounts in them are unmounted, then they are deleted. Of a mount point or a link only the content is deleted.
+          - Directories with the data of pods. All mounts in them are unmounted, then they are deleted. Of a mount point or a link only the content is deleted.
           - By default those of kubelet, containerd, flannel and CNI.
         type: list
         elements: path
@@ -34,7 +34,7 @@ argument_specs:
         default: false
       reset_delete_pki:
         description:
-          - Whether to rename the CAs, kubeconfigs and the lock file on the control node. Only for a reset of the whole cluster. They are never deleted.
+          - Whether to rename the CAs, kubeconfigs and the checksum file on the control node. Only for a reset of the whole cluster. They are never deleted.
         type: bool
         default: false
       reset_force:
@@ -44,7 +44,7 @@ argument_specs:
         default: false
       reset_pki_directory:
         description:
-          - Folder of the CAs on the control node.
+          - PKI directory on the control node.
           - By default that of the role pki.
         type: path
       reset_pki_passphrase:
@@ -55,7 +55,7 @@ argument_specs:
         no_log: true
       reset_control_node_paths:
         description:
-          - Files and folders on the control node that O(reset_delete_pki) renames.
-          - By default those of the roles pki and artifacts, and the records in the folder of the inventory.
+          - Files and directories on the control node that O(reset_delete_pki) renames.
+          - By default those of the roles pki and artifacts, and the records in the inventory directory.
         type: list
         elements: path

@@ -5,8 +5,8 @@
     fail_msg: |-
       Nothing was changed. This run would reset {{ ansible_play_hosts_all | sort | join(', ') }}.
       {{ __reset_loss }}
-      On these hosts all pods are stopped. Their local data, images, programs, configuration, keys and certificates are deleted.
-      Data of etcd, audit logs and snapshots are {{ __reset_data }}.
+      On these hosts all pods are stopped. Their local data, images, binaries, configuration, keys and certificates are deleted.
+      etcd data, audit logs and snapshots are {{ __reset_data }}.
       To confirm, add -e reset_confirmed=true
     quiet: true
   # One question for all hosts.
@@ -22,17 +22,17 @@
   # One answer for all hosts.
   run_once: true
 
-- name: Check that the CAs do not come back from the remote
+- name: Check that the CAs do not come back from the backup storage
   ansible.builtin.assert:
     that: not reset_delete_pki | bool or cluster_topology.remote | default({}) | length == 0
     fail_msg: >-
-      Nothing was changed. After reset_delete_pki the next run would fetch the same CAs from the remote. Add -e cluster_remote=none to this run,
-      and give the new cluster another folder on the remote.
+      Nothing was changed. After reset_delete_pki the next run would fetch the same CAs from the backup storage. Add -e cluster_remote=none to this run,
+      and give the new cluster another directory in the backup storage.
     quiet: true
   # One answer for all hosts.
   run_once: true
 
-- name: Check that the remaining members of etcd keep quorum
+- name: Check that the remaining etcd members keep quorum
   quorate.kubernetes.etcd_quorum:
     action: remove
     name: "{{ inventory_hostname }}"
@@ -63,7 +63,7 @@
   when: __reset_leaves_etcd and __reset_has_events and not reset_force | bool
 
 # A spare may have replaced a member, although etcd_replaced.txt is missing or outdated.
-- name: Look for a member of etcd that the inventory does not know
+- name: Look for an etcd member that the inventory does not know
   quorate.kubernetes.etcd_info:
     required: false
   register: __reset_own_member
@@ -73,7 +73,7 @@
   ansible.builtin.assert:
     that: __reset_own_member.members | map(attribute='name') | select('in', __reset_staying_etcd) | list | length == 0
     fail_msg: >-
-      Nothing was changed. {{ inventory_hostname }} is a healthy member of etcd, but not in the inventory. If it has replaced a member, bring back the
+      Nothing was changed. {{ inventory_hostname }} is a healthy etcd member, but not in the inventory. If it has replaced a member, bring back the
       current etcd_replaced.txt beside the inventory. Otherwise put it into the group etcd. To reset it anyway, add -e reset_force=true
     quiet: true
   when: __reset_own_member.reachable | default(false)

@@ -27,5 +27,5 @@ __reset_loss: "{{ __reset_loss_of_members if __reset_staying_etcd else __reset_l
 __reset_loss_of_members: >-
   The cluster {{ cluster_topology.name }} continues with {{ __reset_staying | join(', ') }}.
 __reset_loss_of_all: >-
-  These are all members of etcd ({{ __reset_leaving_etcd | join(', ') }}), so the whole cluster {{ cluster_topology.name }} is lost with all its objects.
+  These are all etcd members ({{ __reset_leaving_etcd | join(', ') }}), so the whole cluster {{ cluster_topology.name }} is lost with all its objects.
 __reset_data: "{{ 'deleted' if reset_delete_data | bool else 'renamed on the host and kept' }}"

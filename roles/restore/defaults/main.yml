@@ -1,12 +1,12 @@
 ---
-# Snapshot to restore, a file on the control node. Relative paths start at the folder of the inventory, or at cluster_state_directory. Set it for one run only.
-# latest is the newest one in cluster_remote, or without a remote the newest one on the control node.
+# Snapshot to restore, a file on the control node. Relative paths start at the inventory directory, or at cluster_state_directory. Set it for one run only.
+# latest is the newest one in cluster_remote, or without backup storage the newest one on the control node.
 restore_snapshot: ""
 
-# Confirms that everything written after the snapshot is lost. Set it to the name of the cluster, for one run only.
+# Confirms that everything written after the snapshot is lost. Set it to the cluster name, for one run only.
 restore_confirmed: ""
 
-# Whether to go on with a folder pki or an inventory that is older than the cluster or the snapshot. CAs, keys and tokens that were dropped return.
+# Whether to go on with a pki directory or an inventory that is older than the cluster or the snapshot. CAs, keys and tokens that were dropped return.
 restore_older_keys: false
 
 # Names of encryption keys that are lost for good. The objects that they encrypt are left out. Set it for one run only.

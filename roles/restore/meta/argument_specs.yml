@@ -1,11 +1,11 @@
 ---
 argument_specs:
   main:
-    short_description: Restore a cluster from a snapshot of etcd
+    short_description: Restore a cluster from an etcd snapshot
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
-      - Restores a cluster from a snapshot of etcd. The playbook C(restore) uses its entry points in their order.
+      - Restores a cluster from an etcd snapshot. The playbook C(restore) uses its entry points in their order.
   inventory:
     short_description: Variables to set in the inventory
     description:
@@ -19,18 +19,18 @@ argument_specs:
         default: /var/lib/quorate/restore.db
       restore_snapshot:
         description:
-          - Snapshot to restore, a file on the control node. Relative paths start at the folder of the inventory, or at cluster_state_directory.
-          - V(latest) is the newest one in C(cluster_remote), or without a remote the newest one on the control node.
+          - Snapshot to restore, a file on the control node. Relative paths start at the inventory directory, or at cluster_state_directory.
+          - V(latest) is the newest one in C(cluster_remote), or without backup storage the newest one on the control node.
         type: str
         default: ''
       restore_confirmed:
         description:
-          - Confirms that everything written after the snapshot is lost. Set it to the name of the cluster, for one run only, as an extra variable.
+          - Confirms that everything written after the snapshot is lost. Set it to the cluster name, for one run only, as an extra variable.
         type: str
         default: ''
       restore_older_keys:
         description:
-          - Whether to go on with a folder pki or an inventory that is older than the cluster or the snapshot. Set it for one run only, as an extra variable.
+          - Whether to go on with a pki directory or an inventory that is older than the cluster or the snapshot. Set it for one run only, as an extra variable.
           - CAs, keys and tokens that were dropped since then return. The run says which.
         type: bool
         default: false

@@ -10,7 +10,7 @@
   ansible.builtin.debug:
     msg: >-
       The snapshot would be in its place here, with all members started. The next steps depend on its content: those of the playbook site, and a restart of
-      kubelet and the programs of the network on every node.
+      kubelet and the network components on every node.
   # One message for all hosts.
   run_once: true
   # A real run continues and reports its steps.

@@ -6,7 +6,7 @@
     __restore_name: "{{ __restore_source.snapshot | default(restore_snapshot) }}"
     __restore_wanted: prepared
 
-- name: Create the folder
+- name: Create the directory
   # Without a mode, so that an existing folder such as /tmp keeps its own.
   quorate.kubernetes.builtin:
     module: file

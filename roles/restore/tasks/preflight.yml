@@ -23,7 +23,7 @@
   ansible.builtin.assert:
     that: __restore_unreachable | length == 0
     fail_msg: >-
-      Nothing was changed. {{ __restore_unreachable | join(', ') }} cannot be reached. An API server or a member of etcd that still runs there would keep
+      Nothing was changed. {{ __restore_unreachable | join(', ') }} cannot be reached. An API server or an etcd member that still runs there would keep
       using the old data. Start the host, or replace it. If it is off for good, remove it from the inventory. Leave out --limit.
     quiet: true
 

@@ -8,7 +8,7 @@
 
 # They cache objects of the old state, and would read the new one only after up to two minutes. Also, kubelet creates its Node object only when it
 # starts, and the snapshot lacks the newest nodes.
-- name: Restart kubelet and the programs of the network
+- name: Restart kubelet and the network components
   quorate.kubernetes.builtin:
     module: systemd_service
     arguments:

@@ -22,7 +22,7 @@ __restore_question: |-
   ({{ (__restore_source.size / 1048576) | round(1) }} MiB, written {{ __restore_source.modified }}, SHA-256 {{ __restore_source.sha256 }}).
   What was written to the API since then is lost: new objects are gone, changed objects have their old content, and deleted objects exist again.
   {{ (__restore_source.notes + [__restore_state]) | join(__restore_newline) }}
-  All API servers ({{ cluster_topology.masters | join(', ') }}) and members of etcd stop meanwhile. Pods keep running until controllers act on the old state.
+  All API servers ({{ cluster_topology.masters | join(', ') }}) and etcd members stop meanwhile. Pods keep running until controllers act on the old state.
   A new etcd cluster replaces the old one, on {{ cluster_topology.etcd | join(', ') }}. The former data is renamed on the hosts and kept.
   To confirm, add -e restore_confirmed={{ cluster_topology.name }}
 

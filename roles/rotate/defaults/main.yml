@@ -14,6 +14,6 @@ rotate_ignore_outdated_clients: false
 # Whether etcd and all API servers may stop together, if nothing else repairs a rotation that did not restart them.
 rotate_accept_downtime: false
 
-# Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
+# PKI directory on the control node, and the passphrase of their keys. By default those of the role pki.
 rotate_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 rotate_pki_passphrase: "{{ pki_passphrase | default('') }}"

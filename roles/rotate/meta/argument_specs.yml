@@ -32,7 +32,7 @@ argument_specs:
         default: drop
       rotate_token_seconds:
         description:
-          - How long the old key for tokens of service accounts is still accepted at least. It is accepted for longer if API servers or pods allow longer
+          - How long the old key for service account tokens is still accepted at least. It is accepted for longer if API servers or pods allow longer
             tokens, and while Secrets have tokens that it signed.
           - V(0) refuses it at once.
         type: int
@@ -45,12 +45,12 @@ argument_specs:
       rotate_accept_downtime:
         description:
           - Whether etcd and all API servers may stop together, if nothing else repairs a rotation that did not restart them.
-          - This is needed only if the key of the former CA of etcd is not in the folder of the CAs.
+          - This is needed only if the key of the former etcd CA is not in the PKI directory.
         type: bool
         default: false
       rotate_pki_directory:
         description:
-          - Folder of the CAs on the control node.
+          - PKI directory on the control node.
           - By default that of the role pki.
         type: path
       rotate_pki_passphrase:

@@ -1,5 +1,5 @@
 ---
-- name: Load the flags of the API server
+- name: Load the API server flags
   ansible.builtin.import_role:
     name: quorate.kubernetes.masters
     tasks_from: definition

@@ -8,9 +8,9 @@ smoke_test_cordoned: false
 # Seconds to wait for pods. A request that fails is repeated for a sixth of this time.
 smoke_test_timeout: 120
 
-# An image of CoreDNS, which all pods of the test run. By default that of the cluster's DNS.
+# A CoreDNS image, which all pods of the test run. By default that of the cluster's DNS.
 smoke_test_image: "{{ addons_coredns_image | default(cluster_topology.images.coredns[__smoke_test_image_source]) }}"
 
-# Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
+# PKI directory on the control node, and the passphrase of their keys. By default those of the role pki.
 smoke_test_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 smoke_test_pki_passphrase: "{{ pki_passphrase | default('') }}"

@@ -28,11 +28,11 @@ argument_specs:
         default: 120
       smoke_test_image:
         description:
-          - An image of CoreDNS, which all pods of the test run. By default that of the cluster's DNS.
+          - A CoreDNS image, which all pods of the test run. By default that of the cluster's DNS.
         type: str
       smoke_test_pki_directory:
         description:
-          - Folder of the CAs on the control node. By default that of the role pki.
+          - PKI directory on the control node. By default that of the role pki.
         type: path
       smoke_test_pki_passphrase:
         description:

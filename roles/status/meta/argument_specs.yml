@@ -13,8 +13,8 @@ argument_specs:
     options:
       status_directory:
         description:
-          - Folder on the control node for C(status.json) and C(status.html). By default C(status) in the folder of the inventory. Empty for none.
-          - If Ansible would read the default folder as inventory, the files go to C(.status) beside it.
+          - Directory on the control node for C(status.json) and C(status.html). By default C(status) in the inventory directory. Empty for none.
+          - If Ansible would read the default directory as inventory, the files go to C(.status) beside it.
         type: path
       status_wait:
         description:
@@ -23,7 +23,7 @@ argument_specs:
         default: 0
       status_backup_days:
         description:
-          - Days after which the last snapshot of etcd is too old.
+          - Days after which the last etcd snapshot is too old.
         type: int
         default: 7
       status_drill_days:
@@ -33,7 +33,7 @@ argument_specs:
         default: 30
       status_pki_directory:
         description:
-          - Folder of the CAs on the control node. By default that of the role pki.
+          - PKI directory on the control node. By default that of the role pki.
         type: path
       status_pki_passphrase:
         description:

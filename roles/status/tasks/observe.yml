@@ -45,7 +45,7 @@
     - status_cluster.etcd is not defined
   register: status_etcd
 
-- name: Report the state of the cluster
+- name: Report the cluster state
   quorate.kubernetes.status:
     backup_days: "{{ status_backup_days }}"
     backup_directory: "{{ etcd_snapshot_destination | default(cluster_topology.directory ~ '/snapshots') }}"

@@ -7,7 +7,7 @@ workers_kube_proxy_flags: {}
 workers_kubelet_config: {}
 workers_kube_proxy_config: {}
 
-# Mode of kube-proxy: iptables or nftables. auto is nftables if all kernels supported it when the cluster was built. Older clusters have iptables.
+# kube-proxy mode: iptables or nftables. auto is nftables if all kernels supported it when the cluster was built. Older clusters have iptables.
 workers_kube_proxy_mode: auto
 
 # A run waits until the pod network has written this file. Empty for no wait.
@@ -17,7 +17,7 @@ workers_network_ready_path: "{{ cluster_topology.network.ready_path }}"
 workers_kubelet_unit_template: kubelet.service.j2
 workers_kube_proxy_unit_template: kube-proxy.service.j2
 
-# Seconds to wait for each program to become ready.
+# Seconds to wait for each component to become ready.
 workers_ready_timeout: 120
 
 # Whether to drain a running node before it is changed, or to replace its outdated pods. In the playbooks upgrade and reboot, upgrade_drain decides it.
@@ -31,7 +31,7 @@ workers_drain_unmanaged: false
 # Running workers that are changed at the same time: a number, or a percentage.
 workers_batch: 1
 
-# Folder of the CAs on the control node, and the passphrase of their keys. By default those of the role pki.
+# PKI directory on the control node, and the passphrase of their keys. By default those of the role pki.
 workers_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 workers_pki_passphrase: "{{ pki_passphrase | default('') }}"
 

@@ -15,13 +15,13 @@ argument_specs:
     options:
       workers_kubelet_flags:
         description:
-          - Flags of kubelet by name, without dashes. They are merged over those of the collection.
+          - kubelet flags by name, without dashes. They are merged over those of the collection.
           - Set one to null to remove it.
         type: dict
         default: {}
       workers_kube_proxy_flags:
         description:
-          - Flags of kube-proxy, as in O(workers_kubelet_flags).
+          - kube-proxy flags, as in O(workers_kubelet_flags).
         type: dict
         default: {}
       workers_kubelet_config:
@@ -37,7 +37,7 @@ argument_specs:
         default: {}
       workers_kube_proxy_mode:
         description:
-          - Mode of kube-proxy.
+          - kube-proxy mode.
           - V(auto) is V(nftables) if all kernels supported it when the cluster was built. Older clusters have V(iptables).
         type: str
         choices:
@@ -52,17 +52,17 @@ argument_specs:
         type: path
       workers_kubelet_unit_template:
         description:
-          - Template of the unit of kubelet. It is a file name in C(templates) of the role, or a path of your own.
+          - Template of the kubelet unit. It is a file name in C(templates) of the role, or a path of your own.
         type: str
         default: kubelet.service.j2
       workers_kube_proxy_unit_template:
         description:
-          - Template of the unit of kube-proxy.
+          - Template of the kube-proxy unit.
         type: str
         default: kube-proxy.service.j2
       workers_ready_timeout:
         description:
-          - Seconds to wait for each program to become ready.
+          - Seconds to wait for each component to become ready.
         type: int
         default: 120
       workers_drain:
@@ -95,7 +95,7 @@ argument_specs:
         default: 1
       workers_pki_directory:
         description:
-          - Folder of the CAs on the control node. They sign a short-lived client certificate for each task that asks the API.
+          - PKI directory on the control node. They sign a short-lived client certificate for each task that asks the API.
         type: path
       workers_pki_passphrase:
         description:

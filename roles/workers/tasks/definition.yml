@@ -30,7 +30,7 @@
     tasks_from: definition
     public: true
 
-- name: Load the variables of flannel
+- name: Load the flannel variables
   ansible.builtin.import_role:
     name: quorate.kubernetes.flannel
     tasks_from: definition

@@ -123,7 +123,7 @@ class Member(Machine):
             host, instance = self.at(url), EVENTS if url.endswith(f":{EVENTS.port}") else OBJECTS
             if host and host.has_quorum(instance):
                 return Store(self, instance, host.state["data"][instance.unit]["cluster"])
-        raise _model.NoQuorumError(f"No member of etcd answers through the quorum ({', '.join(filter(None, endpoints))}).")
+        raise _model.NoQuorumError(f"No etcd member answers through the quorum ({', '.join(filter(None, endpoints))}).")
 
     def _reach(self, given) -> Store:
         return self.reach([given.get("endpoint", LOCAL), *given.get("endpoints", ())])

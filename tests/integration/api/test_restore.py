@@ -240,7 +240,7 @@ def test_dns_server_that_does_not_know_a_new_service_is_restarted(cluster, tmp_p
         assert run()["changed"]
         assert [name for name in ("dns-follows", "dns-lags") if is_deleted(cluster, name)] == ["dns-lags"]
         serve("dns-follows")
-        assert "a new pod of CoreDNS is not ready" in run()["msg"]
+        assert "a new CoreDNS pod is not ready" in run()["msg"]
         cluster.create(pod("dns-silent", node="restored", labels=labels))
         cluster.set_pod_running("dns-silent", "kube-system")
         serve("dns-silent")

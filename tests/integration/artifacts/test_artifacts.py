@@ -37,7 +37,7 @@ PLAYBOOK = """
       quorate.kubernetes.host_facts:
       when: host_observation is not defined
 
-    - name: Download the programs
+    - name: Download the binaries
       ansible.builtin.import_role:
         name: quorate.kubernetes.artifacts
         tasks_from: install
@@ -48,7 +48,7 @@ PLAYBOOK = """
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Install the programs
+    - name: Install the binaries
       ansible.builtin.import_role:
         name: quorate.kubernetes.artifacts
         tasks_from: install
@@ -260,7 +260,7 @@ def test_official_files(site: Site, upstream: Upstream) -> None:
     assert path.read_bytes() == content("etcd", "amd64", "etcdctl")
     assert path.stat().st_mode & 0o7777 == 0o755
     sums = subprocess.run(["sha256sum", "--check", "--quiet", site.lock], cwd=site.folder / "cache/official", check=False)
-    assert sums.returncode == 0, "sha256sum does not agree with the lock file"
+    assert sums.returncode == 0, "sha256sum does not agree with the checksum file"
     assert not list(site.folder.glob("cache/bundles/*"))
     assert not list(site.folder.glob("tmp/*"))
 

@@ -93,7 +93,7 @@ def test_snapshot_is_served_and_nothing_stays(cluster: Cluster, version: str, mo
 def test_failures_leave_nothing(cluster: Cluster) -> None:
     drill = drill_of(cluster)
     assert "Make room" in drill.module("prepared", size=1 << 60)["msg"]
-    assert "lacks the programs" in drill.module("prepared", etcdutl=str(cluster.folder / "etcdutl"))["msg"]
+    assert "lacks the etcd binaries" in drill.module("prepared", etcdutl=str(cluster.folder / "etcdutl"))["msg"]
     assert not drill.directory.exists()
     damaged = dataclasses.replace(drill, snapshot=drill.snapshot[:-1] + bytes([drill.snapshot[-1] ^ 1]))
     flannel = {"certificate": str(cluster.authority.folder / "flannel.crt"), "key": str(cluster.authority.folder / "flannel.key")}

@@ -172,7 +172,7 @@ def test_snapshot_of_a_later_minor_version_is_refused(cluster: Cluster, tmp_path
         restore(cluster, tmp_path / "one.db", host, [host], etcdutl=older),
     ):
         assert refused["failed"]
-        assert "was saved by etcd 3.7, and the programs here are of 3.6" in refused["msg"]
+        assert "was saved by etcd 3.7, and the binaries here are of 3.6" in refused["msg"]
     assert (host.data / "member/snap/db").exists()
 
 

@@ -211,13 +211,13 @@ def test_runs_in_empty_folders(store, tmp_path):
     run = in_empty_folder("site").ok()
     assert "certificates" not in {module for _name, module, _arguments in run.calls}
     run = cluster.playbook("reset", "--extra-vars=reset_confirmed=true reset_delete_pki=true")
-    assert (run.code, "would fetch the same CAs from the remote" in run.output) == (2, True), run.output
+    assert (run.code, "would fetch the same CAs from the backup storage" in run.output) == (2, True), run.output
     lost = (cluster.inventory / "pki/encryption/keys.json").read_bytes()
     (cluster.inventory / "pki/encryption/keys.json").unlink()
     archives = sorted(store.rglob("*"))
     cluster.playbook("site").ok()
     assert ((cluster.inventory / "pki/encryption/keys.json").read_bytes(), sorted(store.rglob("*"))) == (lost, archives)
     store.rename(store.with_name("away"))
-    assert "the remote cannot be read" in cluster.playbook("status").output
+    assert "the backup storage cannot be read" in cluster.playbook("status").output
     run = in_empty_folder("site")
     assert (run.code, run.calls, (cluster.inventory / "pki").exists()) == (2, [], False)

@@ -65,7 +65,7 @@ def test_minority_restarts_nothing_unless_it_is_told_to_and_history_lists_it(clu
     for name in ("m2", "m3"):
         cluster.change(name, fails=["sh"])
     run = cluster.playbook("site")
-    assert "holds the lock of the cluster on only 1 of 3" in run.output
+    assert "holds the run lock on only 1 of 3" in run.output
     assert "components" not in {module for _name, module, _arguments in run.calls}
     # The played hosts have gone before its keeper could release it.
     for name in claims_of(cluster):

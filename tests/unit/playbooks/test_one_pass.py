@@ -34,7 +34,7 @@ def test_hosts_are_left_alone_only_if_the_preview_has_nothing_for_them(built, tm
     workers["w0001"] |= {"workers_kubelet_flags": {"v": "{{ own }}"}, "own": 3}
     workers["w0002"]["pki_key_type"] = "rsa-2048"
     found, previewed = differences(cluster, tmp_path)
-    assert found == {"m1": "Compare the member of etcd", "w0001": "Compare the node", "w0002": "Install the certificates", "w0003": ""}
+    assert found == {"m1": "Compare the etcd member", "w0001": "Compare the node", "w0002": "Install the certificates", "w0003": ""}
     assert previewed == {"m1", "w0001", "w0002"}
 
 

@@ -197,5 +197,5 @@ def test_etcd_on_hosts_of_its_own(status: Status) -> None:
     masters: dict[str, list[Any]] = {f"{name} host_facts": [observation(["master", "node", "containerd"])] for name in MASTERS}
     code, output = status.run({**masters, "e1 host_facts": [observation(["etcd"])], "m1 cluster_info": [api], "e1 etcd_info": [etcd]})
     assert code == 0, output
-    assert "HEALTHY  kubernetes  1.37.1  1 member of etcd, 3 masters, 2 workers" in output
+    assert "HEALTHY  kubernetes  1.37.1  1 etcd member, 3 masters, 2 workers" in output
     assert [call for call in status.calls if not call.endswith("host_facts")] == ["e1 etcd_info", "m1 cluster_info"]

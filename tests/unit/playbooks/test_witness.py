@@ -18,7 +18,7 @@ STARTERS = {"heal_by_event", "watch_etcd", *(path.stem for path in ROOT.glob("pl
 PLAYBOOKS = sorted({path.stem for path in ROOT.glob("playbooks/*.yml")} - STARTERS)
 REPORTS = ("diagnose", "history", "status")
 OPTIONS = {"remove": ["--extra-vars=remove_hosts=w0002"]}
-LACKS = "The inventory lacks masters and members of etcd that are running: m2 (198.18.0.11), m3 (198.18.0.12)"
+LACKS = "The inventory lacks masters and etcd members that are running: m2 (198.18.0.11), m3 (198.18.0.12)"
 
 
 @pytest.fixture(scope="module")
@@ -152,4 +152,4 @@ def test_member_that_cannot_bootstrap_the_etcd_for_events_under_a_limit_gets_not
     cluster.change("m3", certificates={})
     run = cluster.playbook("site", "--limit=m3")
     assert (run.code, run.changed) == (2, []), run.output[-4000:]
-    assert "has to be bootstrapped on all hosts of etcd together" in " ".join(run.output.split())
+    assert "has to be bootstrapped on all etcd nodes together" in " ".join(run.output.split())

@@ -16,7 +16,7 @@ description:
 options:
   ansible_playbook:
     description:
-      - Path of the program C(ansible-playbook).
+      - Path of the C(ansible-playbook) binary.
     type: str
     default: ansible-playbook
   arguments:
@@ -144,7 +144,7 @@ async def run_check(args: dict[str, Any]) -> dict[str, Any]:
 async def main(queue: asyncio.Queue[dict[str, Any]], args: dict[str, Any]) -> None:
     """Entry point of ansible-rulebook."""
     if not args.get("inventory"):
-        raise ValueError("The event source etcd_health needs the argument inventory: the file or folder of the cluster's inventory.")
+        raise ValueError("The event source etcd_health needs the argument inventory: the file or directory of the cluster's inventory.")
     previous: dict[str, Any] = {}
     while True:
         event = await run_check(args)

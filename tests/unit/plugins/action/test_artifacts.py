@@ -101,9 +101,9 @@ def test_missing_artifacts_are_fetched_and_pinned(source: Source) -> None:
 @pytest.mark.parametrize(
     ("files", "free", "expected"),
     [
-        pytest.param(["tool", "gone"], 10**9, ["tool/1/amd64/gone is not in the folder"], id="missing file"),
+        pytest.param(["tool", "gone"], 10**9, ["tool/1/amd64/gone is not in the directory"], id="missing file"),
         pytest.param(["tool"], 1, ["The file system of /opt/quorate"], id="too little space"),
-        pytest.param(["tool", "gone"], 1, ["tool/1/amd64/gone is not in the folder", "The file system of /opt/quorate"], id="both"),
+        pytest.param(["tool", "gone"], 1, ["tool/1/amd64/gone is not in the directory", "The file system of /opt/quorate"], id="both"),
         pytest.param(["../tool"], 10**9, ["The package tool has the part '../tool'"], id="invalid definition"),
     ],
 )

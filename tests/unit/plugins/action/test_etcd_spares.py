@@ -59,7 +59,7 @@ def observed(*, run: str = "now", data: str = "absent", selinux: str = "0", addr
             topology(),
             {"s1": {}, "s2": observed(data="filled")},
             {},
-            r"s1: it could not be reached; s2: it holds data",
+            r"s1: it could not be reached; s2: it holds etcd data",
             id="no suitable spare",
         ),
         pytest.param(

@@ -24,7 +24,7 @@ def observation(*, kubelet: str = "1.37.1", containerd: str = "2.4.2", haproxy: 
         pytest.param(observation(), VERSIONS, [], id="up to date"),
         pytest.param(observation(haproxy=None), VERSIONS, ["host_lacks_command"], id="missing program"),
         pytest.param({**observation(), "unmanaged_services": ["firewalld"]}, VERSIONS, ["host_runs_firewalld"], id="firewalld"),
-        pytest.param(observation(kubelet="1.36.4"), VERSIONS, ["host_other_version"], id="other version of Kubernetes"),
+        pytest.param(observation(kubelet="1.36.4"), VERSIONS, ["host_other_version"], id="other Kubernetes version"),
         pytest.param(observation(containerd="2.4.1"), VERSIONS, ["host_other_version"], id="other version of containerd"),
         pytest.param(observation(kubelet="1.36.4"), {}, [], id="no wanted versions"),
         pytest.param(observation(kubelet="1.36.4", haproxy=None), VERSIONS, ["host_lacks_command", "host_other_version"], id="both"),

@@ -122,7 +122,7 @@ def run(
         pytest.param({}, NETWORK, {"clock_skew": 9.0}, "w1", "Its clock is off by +9.0 s", id="unsuitable host"),
         pytest.param({}, NETWORK, observations.built_as("w9", "192.0.2.1"), "w1", "It was built as w9", id="other name"),
         pytest.param({}, NETWORK, observations.ordinary("192.0.2.7"), "w1", "It has 192.0.2.7 (eth0)", id="other address"),
-        pytest.param({}, NETWORK, {"etcd": {"elsewhere": ["/var/lib/etcd"]}}, "w1", "has its data in /var/lib/etcd", id="other folder"),
+        pytest.param({}, NETWORK, {"etcd": {"elsewhere": ["/var/lib/etcd"]}}, "w1", "has its data in /var/lib/etcd", id="other directory"),
         pytest.param(
             {"fixed_settings": {"cluster_domain": "b"}},
             NETWORK,

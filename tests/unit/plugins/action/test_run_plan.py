@@ -70,7 +70,7 @@ def test_run_fails_until_the_hosts_show_its_steps():
     run.hosts["m1"]["masters_plan"] = {"actions": {"kube-apiserver": "restart"}}
     run.hosts["w1"]["__artifacts_result"] = {"plan": ["install kubelet"]}
     assert run.plan()["run_plan"]["order"]["restart_api_servers"]["hosts"] == ["m1"]
-    assert sorted(run.call(run_check)["msg"].splitlines()[1:-1]) == ["m1: restart kube-apiserver", "w1: install the programs"]
+    assert sorted(run.call(run_check)["msg"].splitlines()[1:-1]) == ["m1: restart kube-apiserver", "w1: install the binaries"]
     run.hosts["m1"]["masters_plan"] = UNCHANGED
     run.hosts["w1"]["__artifacts_result"] = {"plan": []}
     assert sorted(run.call(run_check)["verified"]) == ["m1", "w1"]

@@ -31,7 +31,7 @@ class FakeClient:
         state = next(self._states)
         self.requests.append((self.clock.monotonic(), state is HEALTHY))
         if state is None:
-            raise EtcdError("No member of etcd answers through the quorum.")
+            raise EtcdError("No etcd member answers through the quorum.")
         return Cluster(1, MEMBERS, {1: HEALTHY, 2: state})
 
     wait_for = _client.EtcdClient.wait_for
@@ -90,7 +90,7 @@ def test_promotion_waits_only_as_long_as_etcd_requires(monkeypatch: pytest.Monke
         pytest.param(
             [HEALTHY, UNHEALTHY], 0.05, r"not ready for 0\.05 s without a break\. Seen last:.*connection refused", id="repeatedly not ready"
         ),
-        pytest.param([HEALTHY, None], 0.05, r"Seen last: No member of etcd answers", id="without quorum"),
+        pytest.param([HEALTHY, None], 0.05, r"Seen last: No etcd member answers", id="without quorum"),
     ],
 )
 def test_voter_that_does_not_stay_ready_is_an_error(

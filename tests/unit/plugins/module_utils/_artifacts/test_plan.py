@@ -239,8 +239,8 @@ def test_shortage_of_space(free: int, short: bool) -> None:
     [
         pytest.param({"source": "official"}, False, [], id="official"),
         pytest.param({"source": "directory", "directory": "/srv"}, True, [], id="folder"),
-        pytest.param({"source": "directory", "directory": "/srv"}, False, ['artifacts_directory "/srv" is no folder'], id="no folder"),
-        pytest.param({"source": "directory"}, True, ["artifacts_directory (not set) is no folder"], id="folder not set"),
+        pytest.param({"source": "directory", "directory": "/srv"}, False, ['artifacts_directory "/srv" is no folder'], id="no directory"),
+        pytest.param({"source": "directory"}, True, ["artifacts_directory (not set) is no folder"], id="directory not set"),
         pytest.param({"source": "mirror", "mirror": "https://a", "delivery": "pull"}, False, [], id="pull from a mirror"),
         pytest.param({"source": "mirror", "mirror": "a.example.com"}, False, ['artifacts_mirror "a.example.com" is no URL'], id="no URL"),
         pytest.param(

@@ -112,7 +112,7 @@ def test_plan(state: Cluster, options: dict[str, Any], steps: str) -> None:
         pytest.param(cluster(alarms=(*NOSPACE, Alarm(3, "CORRUPT"))), {}, "Nothing is touched", id="corrupt member and no space"),
         pytest.param(cluster(alarms=(Alarm(0, "CORRUPT"),)), {}, "cannot tell whose is right", id="unknown member corrupt"),
         pytest.param(
-            cluster(versions="3.7.3 3.6.16 3.6.16"), {"defragment": "always"}, "version of etcd is being changed", id="during an upgrade"
+            cluster(versions="3.7.3 3.6.16 3.6.16"), {"defragment": "always"}, "etcd version is being changed", id="during an upgrade"
         ),
         pytest.param(
             cluster(used=(100, 200, 90)),

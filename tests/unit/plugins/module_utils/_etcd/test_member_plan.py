@@ -353,7 +353,7 @@ def test_member_that_runs_with_its_data_in_another_directory_stays(data: str, de
 
 
 def test_replaced_host_does_not_join_beside_its_spare() -> None:
-    with pytest.raises(Refused, match="m4 was not added, because m3 is a member of etcd, but an unused spare"):
+    with pytest.raises(Refused, match="m4 was not added, because m3 is an etcd member, but an unused spare"):
         _member_plan.join(cluster(*THREE), host("m4", data="former"), spares=["m3", "m5"])
     assert verbs(_member_plan.join(cluster(*THREE), host("m4"), spares=["m5"])) == "add"
     assert verbs(_member_plan.join(cluster(*THREE, dead="m2"), host("m2"), spares=["m3"])) == "remove:2 add"

@@ -124,8 +124,10 @@ def test_new_pod_without_a_controller_is_reported_and_not_evicted(monkeypatch: p
 @pytest.mark.parametrize(
     ("labels", "blocked"),
     [
-        pytest.param({"app": "web"}, ["pod shop/web: PodDisruptionBudget shop/web allows no disruption"], id="exhausted disruption budget"),
-        pytest.param({"app": "other"}, [], id="no disruption budget"),
+        pytest.param(
+            {"app": "web"}, ["pod shop/web: PodDisruptionBudget shop/web allows no disruption"], id="exhausted PodDisruptionBudget"
+        ),
+        pytest.param({"app": "other"}, [], id="no PodDisruptionBudget"),
     ],
 )
 def test_check_mode_lists_only_pods_that_a_budget_blocks(

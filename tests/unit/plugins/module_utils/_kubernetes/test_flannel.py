@@ -95,7 +95,7 @@ def test_valid_settings(settings: dict[str, Any], leases: bool) -> None:
         ),
         pytest.param({"Backend": None}, "with flannel_network, the Type of flannel's Backend is null", id="backend removed"),
         pytest.param({"Backend": {"Type": None}}, "with flannel_network, the Type of flannel's Backend is null", id="type removed"),
-        pytest.param({"backend": {"Type": "hostgw"}}, '"hostgw" in flannel_backend is no backend of flannel', id="misspelt type"),
+        pytest.param({"backend": {"Type": "hostgw"}}, '"hostgw" in flannel_backend is no flannel backend', id="misspelt type"),
         pytest.param(
             {"Network": "10.0.0.0/8"}, 'Network in flannel_network is "10.0.0.0/8", but cluster_pod_network is', id="other network"
         ),

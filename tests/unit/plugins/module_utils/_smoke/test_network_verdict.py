@@ -83,7 +83,7 @@ def test_services_tell_kube_proxy_from_the_bridge() -> None:
         pytest.param({"w1": {}}, {"m1": "", "m2": "no answer"}, ("m2",), "does not reach the API", id="one server, hidden by the other"),
         pytest.param({"w1": {UDP: "no answer"}}, {"m2": "no answer"}, ("m2",), "does not reach the API", id="a server and its client"),
         pytest.param({"w1": {UDP: "no answer"}, "w2": {}}, {"m1": ""}, ("w1",), "clusterDNS", id="one client"),
-        pytest.param({"w1": {UDP: "SERVFAIL"}, "w2": {UDP: "SERVFAIL"}}, {}, ("w1", "w2"), "No pod of CoreDNS", id="no server"),
+        pytest.param({"w1": {UDP: "SERVFAIL"}, "w2": {UDP: "SERVFAIL"}}, {}, ("w1", "w2"), "No CoreDNS pod", id="no server"),
     ],
 )
 def test_dns(clients: dict[str, dict[str, str]], servers: dict[str, str], named: tuple[str, ...], cause: str) -> None:

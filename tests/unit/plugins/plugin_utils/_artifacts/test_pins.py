@@ -57,7 +57,7 @@ def upstream(artifact: Artifact, scheme: str = "https") -> Origin:
 
 MIRROR = Origin(url="https://mirror/tool", member="", checksum="https://mirror/tool.sha256", checksum_needed=False)
 KNOWN = {"plain/1/amd64/tool-amd64": A, "packed/1/amd64/tool.tgz": LONG}
-UNKNOWN, INSECURE = "because their digests are not known: ", "their source uses plain HTTP: "
+UNKNOWN, INSECURE = "because their checksums are not known: ", "their source uses plain HTTP: "
 
 
 @pytest.mark.parametrize(
@@ -68,8 +68,8 @@ UNKNOWN, INSECURE = "because their digests are not known: ", "their source uses 
         pytest.param(PLAIN, upstream(PLAIN, "http"), pins(official=KNOWN), "", id="official file by plain HTTP"),
         pytest.param(PLAIN, upstream(PLAIN), pins(), UNKNOWN, id="not in the list"),
         pytest.param(OWN, upstream(OWN), pins(official=KNOWN), UNKNOWN, id="own build"),
-        pytest.param(PLAIN, upstream(PLAIN), pins(lock={PLAIN.key: A}), "", id="in the lock file"),
-        pytest.param(PLAIN, upstream(PLAIN, "http"), pins(lock={PLAIN.key: A}), "", id="in the lock file, by plain HTTP"),
+        pytest.param(PLAIN, upstream(PLAIN), pins(lock={PLAIN.key: A}), "", id="in the checksum file"),
+        pytest.param(PLAIN, upstream(PLAIN, "http"), pins(lock={PLAIN.key: A}), "", id="in the checksum file, by plain HTTP"),
         pytest.param(PLAIN, upstream(PLAIN), pins(accepted=["plain"]), "", id="accepted"),
         pytest.param(PLAIN, upstream(PLAIN), pins(accepted=["packed"]), UNKNOWN, id="only another package accepted"),
         pytest.param(PLAIN, upstream(PLAIN, "http"), pins(accepted=["plain"]), INSECURE, id="accepted, but plain HTTP"),
@@ -103,7 +103,7 @@ def test_one_error_names_all_files_and_the_solutions() -> None:
     [
         pytest.param(PLAIN, pins(official=KNOWN), A, False, id="official file"),
         pytest.param(PACKED, pins(official=KNOWN), "", False, id="file in an official archive"),
-        pytest.param(PACKED, pins(official=KNOWN, lock={PACKED.key: B}), B, False, id="file in an official archive, in the lock file"),
+        pytest.param(PACKED, pins(official=KNOWN, lock={PACKED.key: B}), B, False, id="file in an official archive, in the checksum file"),
         pytest.param(PLAIN, pins(official=KNOWN, lock={PLAIN.key: A}), A, False, id="both agree"),
         pytest.param(PLAIN, pins(official=KNOWN, lock={PLAIN.key: B}), B, True, id="both differ"),
         pytest.param(OWN, pins(official=KNOWN, lock={OWN.key: B}), B, False, id="own build"),
@@ -171,7 +171,7 @@ def test_lock_file_is_sorted_and_can_be_read() -> None:
     ],
 )
 def test_damaged_lock_file_is_an_error(text: str) -> None:
-    with pytest.raises(ArtifactError, match=r"of the lock file /i/lock .* Restore the last good version"):
+    with pytest.raises(ArtifactError, match=r"of the checksum file /i/lock .* Restore the last good version"):
         _pins.parse_lock(text, "/i/lock")
 
 
@@ -185,7 +185,7 @@ def test_empty_lock_file() -> None:
         pytest.param(f"{A}", A, id="digest only"),
         pytest.param(f"{A.upper()}\n", A, id="upper case"),
         pytest.param(f"{B}  other\n{A}  f.tgz\n", A, id="one of several"),
-        pytest.param(f"{A} *./f.tgz\n", A, id="binary mode, in a folder"),
+        pytest.param(f"{A} *./f.tgz\n", A, id="binary mode, in a directory"),
         pytest.param(f"{B}  other.f.tgz\n", None, id="not listed"),
         pytest.param("not a digest  f.tgz", None, id="no digest"),
         pytest.param("", None, id="empty"),

@@ -557,7 +557,7 @@ class TestDirectory:
     def test_error_contains_all_missing_files(self, play: Play) -> None:
         with pytest.raises(ArtifactError) as error:
             play.resolve(*ALL)
-        assert [line.split(" is not in the folder")[0] for line in str(error.value).splitlines()] == [
+        assert [line.split(" is not in the directory")[0] for line in str(error.value).splitlines()] == [
             "kubernetes/1/amd64/kube-apiserver",
             "flannel/1/amd64/flanneld",
         ]
@@ -576,5 +576,5 @@ class TestDirectory:
 
     def test_damaged_lock_file_is_an_error(self, play: Play) -> None:
         play.lock.write_text("<<<<<<<")
-        with pytest.raises(ArtifactError, match="Line 1 of the lock file"):
+        with pytest.raises(ArtifactError, match="Line 1 of the checksum file"):
             play.resolve("etcd")

@@ -122,7 +122,7 @@ def test_directories_that_ansible_reads_as_inventory(
         pytest.param("snapshots", "hosts.yml", [], "snapshots", id="inventory file"),
         pytest.param("snapshots", "", ["^snapshots$"], "snapshots", id="directory with the pattern"),
         pytest.param("snapshots", "", [], ".snapshots", id="directory without the pattern"),
-        pytest.param("saved", "", [], "saved", id="folder that the user has named"),
+        pytest.param("saved", "", [], "saved", id="directory that the user has named"),
     ],
 )
 def test_safe_folder(tmp_path: Path, folder: str, source: str, patterns: list[str], used: str, *, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -34,7 +34,11 @@ def observed(*, run: str = "now", data: str = "absent") -> dict[str, Any]:
         pytest.param(topology(), {"s1": observed(data="filled"), "s2": observed()}, {"e2": "s2"}, "", id="one holds data"),
         pytest.param(topology(), {"s1": observed(run="before"), "s2": observed()}, {"e2": "s2"}, "", id="one was seen in another run"),
         pytest.param(
-            topology(), {"s1": {}, "s2": observed(data="filled")}, {}, r"s1: it could not be reached; s2: it holds data", id="none is fit"
+            topology(),
+            {"s1": {}, "s2": observed(data="filled")},
+            {},
+            r"s1: it could not be reached; s2: it holds etcd data",
+            id="none is fit",
         ),
         pytest.param(
             topology(etcd="e1 e3 s1", spares="s2", replaced={"e2": "s1"}),

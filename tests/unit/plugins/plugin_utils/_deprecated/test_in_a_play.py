@@ -75,7 +75,7 @@ def test_variables_take_effect(run):
 
 def test_refused_host_gets_all_its_problems_and_no_programs(run):
     assert run.results["refused"].startswith("This host is on loan.\n")
-    assert "is not in the folder" in run.results["refused"]
+    assert "is not in the directory" in run.results["refused"]
     assert not (run.folder / "artifacts.lock.txt").exists()
 
 

@@ -96,7 +96,7 @@ def test_archive_from_before_a_rotation_of_the_cas_fails(prove, tmp_path):
 
 
 def test_snapshot_of_an_etcd_without_kubernetes_fails(tmp_path):
-    with pytest.raises(_proof.DrillError, match="no object of Kubernetes"):
+    with pytest.raises(_proof.DrillError, match="no Kubernetes object"):
         _proof.content_of(snapshots.write(tmp_path / "snapshot.db", {"/coreos.com/network/config": b"{}"}))
 
 

@@ -173,7 +173,7 @@ def test_errors_name_the_hosts_and_the_solution() -> None:
     assert "m2, m3 could not be observed" in reason
     assert "--limit" in reason
     reason = decide({"m1": FRESH, "m2": NO_BOOTSTRAP_FILE})["m1"].reason
-    assert "m2 has data of etcd" in reason
+    assert "m2 has etcd data" in reason
     assert "rename its data directory" in reason
 
 
@@ -212,11 +212,11 @@ def test_parse_bootstrap_token() -> None:
     [
         pytest.param([FRESH, FRESH], "", id="a new cluster"),
         pytest.param([BOOTSTRAPPING, FRESH], "", id="an interrupted bootstrap"),
-        pytest.param([FRESH, NO_BOOTSTRAP_FILE], "m2 has data of etcd without a bootstrap file", id="unknown data"),
+        pytest.param([FRESH, NO_BOOTSTRAP_FILE], "m2 has etcd data without a bootstrap file", id="unknown data"),
         pytest.param(
             [BOOTSTRAPPING_OTHER_ADDRESSES, BOOTSTRAPPING],
             "An earlier bootstrap never had quorum, and names or addresses have changed since, or there were several: all hosts start over. "
-            "Run the playbook reset for the hosts of etcd, which backs up their data, and then site again.",
+            "Run the playbook reset for the etcd nodes, which backs up their data, and then site again.",
             id="data of a bootstrap that cannot be resumed",
         ),
     ],

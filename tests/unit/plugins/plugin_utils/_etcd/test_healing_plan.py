@@ -50,7 +50,7 @@ UNREACHABLE = View(cause="no SSH")
         pytest.param(
             {"e1": UNREACHABLE, "e2": UNREACHABLE, "e3": UNREACHABLE},
             (),
-            r"No member of etcd answers.*e1: no SSH",
+            r"No etcd member answers.*e1: no SSH",
             id="no member reachable",
         ),
         pytest.param({"e1": view(), "e2": view(cluster="d"), "e3": view()}, (), "do not agree", id="two clusters"),

@@ -113,7 +113,7 @@ def test_even_number_of_etcd_members_can_be_accepted() -> None:
         pytest.param({}, {}, {}, "", id="defaults"),
         pytest.param({"etcd_quota_bytes": 1}, {"etcd_quota_bytes": 1}, {"etcd_quota_bytes": 1}, "", id="same as members"),
         pytest.param(
-            {"etcd_quota_bytes": 1}, {"etcd_quota_bytes": 1}, {}, "1 on the members of etcd, but not set here", id="set only for members"
+            {"etcd_quota_bytes": 1}, {"etcd_quota_bytes": 1}, {}, "1 on the etcd members, but not set here", id="set only for members"
         ),
         pytest.param({"etcd_flags": {"a": 1}}, {"etcd_flags": {"a": 1}}, {"etcd_flags": {}}, '{"a": 1} on the members', id="other value"),
         pytest.param({"etcd_quota_bytes": 1}, {"etcd_quota_bytes": 2}, {}, "", id="members differ"),

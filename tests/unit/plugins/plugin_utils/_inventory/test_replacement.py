@@ -57,7 +57,7 @@ def test_entries_are_removed_once_the_inventory_is_changed(members: str, pairs: 
         pytest.param({"etcd": "e1 s1 e3", "etcd_spares": "e2"}, [], id="inventory changed, old member is a spare"),
         pytest.param(
             {"etcd": "e1 e2 e3 s1 e5"},
-            ["e2: it is a member of etcd in the inventory, but s1, which is one too"],
+            ["e2: it is an etcd member in the inventory, but s1, which is one too"],
             id="old member not removed",
         ),
         pytest.param(

@@ -45,16 +45,16 @@ def outcome(store: _authority.AuthorityStore, variables: dict[str, Any], observe
     ("variables", "expected"),
     [
         pytest.param(cluster(), "accepted", id="the same, also after a reset"),
-        pytest.param(cluster(name="new", file="/b/hosts.yml"), "accepted", id="the same machines in another folder"),
+        pytest.param(cluster(name="new", file="/b/hosts.yml"), "accepted", id="the same machines in another directory"),
         pytest.param(cluster(network="198.51.100"), "warned", id="rebuilt on other hosts"),
         pytest.param(SECOND, "refused", id="a second inventory with the same name"),
-        pytest.param(cluster(file="/b/hosts.yml", network="198.51.100"), "refused", id="a copied folder"),
+        pytest.param(cluster(file="/b/hosts.yml", network="198.51.100"), "refused", id="a copied directory"),
         pytest.param(cluster(file="/b/hosts.yml", ssh="203.0.113.1"), "refused", id="the same private addresses in another network"),
         pytest.param(cluster(name="staging", network="198.51.100"), "refused", id="one file for two clusters"),
     ],
 )
 def test_use_of_authorities(store: _authority.AuthorityStore, variables: dict[str, Any], expected: str) -> None:
-    assert outcome(store, variables) == "accepted", "a folder without a record"
+    assert outcome(store, variables) == "accepted", "a directory without a record"
     _folder_owners.claim_authorities(store, cluster())
     assert outcome(store, variables) == expected
 

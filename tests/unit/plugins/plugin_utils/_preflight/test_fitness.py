@@ -123,7 +123,7 @@ def test_unsuitable_hosts(observation: dict[str, Any], words: list[str]) -> None
         ),
         pytest.param(
             {"space": {"/opt": 5 << 20, "/var/lib": 10 * GIB}, "etcd": {"free": 0, "trouble": ""}},
-            ["0 MiB free below the data directory of etcd", "5 MiB free below /opt"],
+            ["0 MiB free below the etcd data directory", "5 MiB free below /opt"],
             id="full disks, sorted by free space",
         ),
         pytest.param(
@@ -153,8 +153,8 @@ def test_kernel_features_are_not_needed_without_pods() -> None:
     [
         pytest.param(("master", "node"), GIB, {}, 0, id="smallest master"),
         pytest.param(("etcd", "master", "node"), GIB - 1, {}, 1, id="master with little memory"),
-        pytest.param(("etcd",), GIB - 1, {}, 0, id="member of etcd"),
-        pytest.param(("etcd",), GIB // 2 - 1, {}, 1, id="member of etcd with little memory"),
+        pytest.param(("etcd",), GIB - 1, {}, 0, id="etcd member"),
+        pytest.param(("etcd",), GIB // 2 - 1, {}, 1, id="etcd member with little memory"),
         pytest.param(("master", "node"), GIB // 2, {"kubelet": {}}, 0, id="existing master"),
     ],
 )

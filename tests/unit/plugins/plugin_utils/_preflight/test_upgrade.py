@@ -187,7 +187,7 @@ NOT_READY = {"name": "w1", "version": "v1.36.4", "ready": False, "reason": "kube
             {"members": [{"name": "m1", "id": "1", "healthy": False, "cause": "no"}]},
             {"m1": observed_unit("etcd")},
             ["member m1"],
-            id="unhealthy member of etcd",
+            id="unhealthy etcd member",
         ),
         pytest.param({}, {"alarms": [{"alarm": "NOSPACE", "member": "1"}]}, {}, ["NOSPACE"], id="alarm of etcd"),
     ],
@@ -231,7 +231,7 @@ def test_downgrade_of_etcd_needs_all_members(target: str, active: str, *, refuse
     result = _upgrade.downgrade_problems(
         running, etcd=target, observations={"m1": observed_unit("etcd"), "m2": observed_unit("etcd", active=active)}
     )
-    assert [line.split(",")[0] for line in result] == (["The member of etcd on m2 does not run"] if refused else [])
+    assert [line.split(",")[0] for line in result] == (["The etcd member on m2 does not run"] if refused else [])
 
 
 @pytest.mark.parametrize(
@@ -248,10 +248,10 @@ def test_downgrade_of_etcd_needs_all_members(target: str, active: str, *, refuse
         pytest.param({"deprecated": [{"api": "a/v1/b", "removed_release": ""}]}, ["which is deprecated"], id="deprecated API"),
         pytest.param({"webhooks": ["gate of guard (Service a/b)"]}, ["webhook gate of guard"], id="fail-closed webhook"),
         pytest.param(
-            {"blocked_pods": [{"node": "w1", "pod": "a/b", "cause": "budget"}]}, ["Pod a/b on w1"], id="exhausted disruption budget"
+            {"blocked_pods": [{"node": "w1", "pod": "a/b", "cause": "budget"}]}, ["Pod a/b on w1"], id="exhausted PodDisruptionBudget"
         ),
         pytest.param(
-            {"blocked_pods": [{"node": "w9", "pod": "a/b", "cause": "budget"}]}, [], id="exhausted disruption budget of another host"
+            {"blocked_pods": [{"node": "w9", "pod": "a/b", "cause": "budget"}]}, [], id="exhausted PodDisruptionBudget of another host"
         ),
         pytest.param({"unread": ["leaders: HTTP 403"]}, ["leaders: HTTP 403"], id="state that could not be read"),
         pytest.param({}, [], id="no warning"),

@@ -46,7 +46,7 @@ def test_differences(current, expected):
         (b"\xff{", "not valid JSON"),
         ([], "is no plan"),
         (plan(KUBELET, key=b""), "new cluster"),
-        (plan(KUBELET, key=b"other"), "another folder pki"),
+        (plan(KUBELET, key=b"other"), "another pki directory"),
         ({**plan(KUBELET), "changes": 1}, "was changed"),
         (plan(KUBELET, playbook="upgrade"), "playbook upgrade"),
     ],

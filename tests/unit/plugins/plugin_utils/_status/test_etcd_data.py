@@ -14,7 +14,7 @@ DAMAGED = {"units": {"etcd": "failed"}, "etcd_damage": {"etcd": "panic: invalid 
 def test_damaged_member_is_one_finding() -> None:
     found = _findings.findings(facts(hosts={"m3": DAMAGED}, members={"m3": {"healthy": False}}))
     (finding,) = [one for one in found if one.category == "etcd"]
-    assert finding.what == "the data of etcd on m3 is damaged: panic: invalid database; no further member may fail"
+    assert finding.what == "the etcd data on m3 is damaged: panic: invalid database; no further member may fail"
     assert finding.command.endswith("maintain_etcd -e etcd_corrupt_member=m3")
 
 

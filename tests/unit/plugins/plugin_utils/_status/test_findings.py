@@ -92,8 +92,8 @@ def test_healthy_cluster_has_no_findings() -> None:
             id="lost quorum",
         ),
         pytest.param(
-            {"etcd": {"members": (), "problem": "no host of etcd is reachable"}, "external": True},
-            ["w etcd: the members could not be queried: no host of etcd is reachable"],
+            {"etcd": {"members": (), "problem": "no etcd node is reachable"}, "external": True},
+            ["w etcd: the members could not be queried: no etcd node is reachable"],
             id="etcd works, but could not be queried",
         ),
         pytest.param({"members": {"m2": {"learner": True}}}, ["w etcd: m2 is still a learner and has no vote"], id="learner"),
@@ -171,8 +171,8 @@ def test_healthy_cluster_has_no_findings() -> None:
             ["b backups: etcd-snapshot has failed on m2"],
             id="failed snapshot",
         ),
-        pytest.param({"snapshot": 0.0}, ["w backups: there is no snapshot of etcd"], id="no backup"),
-        pytest.param({"snapshot": NOW - 9 * DAY}, ["w backups: the last snapshot of etcd is 9 days old"], id="old backup"),
+        pytest.param({"snapshot": 0.0}, ["w backups: there is no etcd snapshot"], id="no backup"),
+        pytest.param({"snapshot": NOW - 9 * DAY}, ["w backups: the last etcd snapshot is 9 days old"], id="old backup"),
         pytest.param(
             {"snapshot": 0.0, "hosts": {"m2": {"snapshot": NOW - 60}}},
             ["w backups: there is no backup; the snapshots on the members are lost with them"],
@@ -264,7 +264,7 @@ def test_run_with_a_limit_does_not_call_the_masters_broken() -> None:
         everything,
         hosts={"w1": everything.hosts["w1"]},
         api=dataclasses.replace(everything.api, problem="no master is reachable", servers={}, nodes={}, addons=()),
-        etcd=Etcd(problem="no host of etcd is reachable"),
+        etcd=Etcd(problem="no etcd node is reachable"),
     )
     assert {one.state for one in _findings.findings(limited)} == {"warning"}
 
