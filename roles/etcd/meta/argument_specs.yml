@@ -61,6 +61,7 @@ argument_specs:
         description:
           - Whether a cluster of one or two members may be down while a member restarts.
           - By default only a cluster of one member, which cannot restart otherwise.
+          - It has no effect while etcd has more members than the inventory.
         type: bool
       etcd_snapshot_directory:
         description:

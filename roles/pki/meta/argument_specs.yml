@@ -206,6 +206,7 @@ argument_specs:
       pki_archive_keep:
         description:
           - Number of archives to keep there. V(0) keeps all.
+          - An older one also stays if it has the last copy of an encryption key, or another passphrase.
         type: int
         default: 7
       pki_archive_passphrase:
