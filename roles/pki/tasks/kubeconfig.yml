@@ -5,7 +5,7 @@
     common_name: "{{ item.name }}"
     organizations: "{{ item.groups }}"
     server: "{{ cluster_topology.api.endpoint }}"
-    keep_server: "{{ not cluster_api_endpoint | default('') }}"
+    keep_server: "{{ not cluster_topology.api.has_own_endpoint }}"
     # One more context for each API server, for use when the endpoint is down.
     other_servers: "{{ cluster_topology.api.servers }}"
     cluster_name: "{{ cluster_topology.name }}"

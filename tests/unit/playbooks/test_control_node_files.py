@@ -97,3 +97,13 @@ def test_expelled_host_in_an_inventory_without_the_record_is_refused(folder: Pat
     assert code != 0
     assert "The masters refuse hosts of the inventory" in output
     assert not (folder / "expelled_hosts.txt").exists()
+
+
+def test_kubeconfig_follows_a_virtual_address_that_is_added_and_removed(folder: Path) -> None:
+    (folder / "masters.ini").write_text("[masters]\nm2 ansible_host=192.0.2.12\nm3 ansible_host=192.0.2.13\n", encoding="utf-8")
+    servers = []
+    for options in ([], ["-e", "cluster_api_virtual_address=192.0.2.10"], []):
+        code, output = run(folder / "hosts.yml", AUTHORITIES, KUBECONFIG, options=["-i", str(folder / "masters.ini"), *options])
+        assert code == 0, output
+        servers.append(yaml.safe_load((folder / "admin.kubeconfig").read_bytes())["clusters"][0]["cluster"]["server"])
+    assert servers == ["https://192.0.2.1:6443", "https://192.0.2.10:6443", "https://192.0.2.1:6443"]
