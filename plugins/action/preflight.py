@@ -16,6 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight impo
     _checks,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, NOTE, WARNING, Facts, VersionChange
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 
 
@@ -44,6 +45,7 @@ class ActionModule(_base.LocalAction):
         topology, hostvars = _cluster_topology.of(task_vars), task_vars["hostvars"]
         observed = _observation.of_hosts(task_vars["ansible_play_hosts"], hostvars, run=topology["run"])
         other_version = _run_plan.data()["survey"]["other_version"] or task_vars["groups"].get(_groups.OTHER_VERSION)
+        memory = _memory.read()
         found = _checks.findings(
             Facts(
                 topology,
@@ -52,6 +54,7 @@ class ActionModule(_base.LocalAction):
                 restores=arguments["restores"],
                 applies_inventory=bool(_run_plan.data()["cluster"]["playbook"]["name"]),
                 version_change=version_change(topology, hostvars, minor=arguments["minor"]) if other_version else None,
+                witnesses={one["host"]: one["settings"] for one in memory.heard if one["host"] in memory.masters},
             )
         )
         errors, notes = _checks.lines(found, ERROR), _checks.lines(found, NOTE)

@@ -14,7 +14,7 @@ description:
   - Checks the facts C(cluster_topology) and C(host_observation) before anything is changed. It fails with the errors of all hosts of the play.
   - A host needs a supported architecture, Python, a correct clock, free space and kernel features. It must not run the same binaries from another
     source.
-  - Some settings cannot change in an existing cluster. They are compared with the copy that each node has.
+  - Some settings cannot change in an existing cluster. They are compared with the copy on each node of the play, and on the witness.
   - If the running versions differ from the wanted ones, the version skew policy of Kubernetes and the etcd upgrade rules are applied. Versions
     and health of hosts outside of the run come from C(upgrade_cluster) and C(etcd_cluster), if they are registered. These are results of
     M(quorate.kubernetes.cluster_info) and M(quorate.kubernetes.etcd_info).

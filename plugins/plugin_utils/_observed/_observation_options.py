@@ -19,11 +19,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._net
 
 COMMANDS = ("conntrack", "haproxy", "ipset", "iptables", "mount", "nft", "openssl")
 BOOTSTRAP = "/etc/etcd/bootstrap.env"
+SETTINGS = "/etc/kubernetes/cluster.json"
+FIXED_SETTINGS = (SETTINGS, *(path for plugin in PLUGINS.values() for path in plugin.contents))
+"""The files in which a node has the settings that cannot change."""
 CONTENTS = (
     BOOTSTRAP,
-    "/etc/kubernetes/cluster.json",
+    *FIXED_SETTINGS,
     "/etc/kubernetes/kube-apiserver/authorization.yaml",
-    *(path for plugin in PLUGINS.values() for path in plugin.contents),
     "/etc/kubernetes/pool-approver/pools.json",
     "/etc/firewalld/zones/trusted.xml",
     "/etc/ufw/user.rules",

@@ -20,7 +20,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._mod
 MOST_LINES = 30
 
 CHECKS: tuple[Check, ...] = (
-    on_each_host(_immutable.check_identity, _fitness.check, _immutable.check_settings, _immutable.check_pod_network, _system_checks.check),
+    on_each_host(_immutable.check_identity, _fitness.check, _system_checks.check),
+    _immutable.check_settings,
     on_each_host(
         _network_findings.check_kernel, _network_findings.check_proxy, _network_findings.check_engine, _network_findings.check_ipv6
     ),

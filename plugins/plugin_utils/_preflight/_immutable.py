@@ -10,12 +10,11 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, printable, show_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _identity, _network
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_options import SETTINGS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, Facts, Finding
-
-SETTINGS = "/etc/kubernetes/cluster.json"
 
 
 def check_identity(facts: Facts, host: Host, observation: Observation) -> Iterator[Finding]:
@@ -35,23 +34,26 @@ def check_identity(facts: Facts, host: Host, observation: Observation) -> Iterat
         )
 
 
-def check_settings(facts: Facts, _host: Host, observation: Observation) -> Iterator[Finding]:
+def check_settings(facts: Facts) -> Iterator[Finding]:
+    """A new host has no settings to compare. If the limit has only such hosts, the witness has them."""
+    files = {**facts.witnesses, **{name: observation["contents"] for name, observation in facts.observations.items()}}
+    for name, contents in files.items():
+        yield from (Finding(printable(text), ERROR, (name,)) for text in _setting_problems(facts, contents))
+
+
+def _setting_problems(facts: Facts, contents: Mapping[str, str | None]) -> Iterator[str]:
     fixed = facts.topology["fixed_settings"]
     if facts.topology["is_new"]:
         # If a host belongs to a cluster, the CAs are lost, and the pod network with them. The module authorities reports that.
         fixed = {name: value for name, value in fixed.items() if name != "cluster_pod_network"}
-    if changes := setting_changes(fixed, recorded=observation["contents"].get(SETTINGS) or ""):
-        yield Finding(
+    if changes := setting_changes(fixed, recorded=contents.get(SETTINGS) or ""):
+        yield (
             f"The cluster was built with other settings: the inventory would change {', '.join(changes)}. Addresses and tokens of running pods and "
-            "Services would become invalid. Restore the former values, or build another cluster and move your workloads there.",
-            ERROR,
+            "Services would become invalid. Restore the former values, or build another cluster and move your workloads there."
         )
-
-
-def check_pod_network(facts: Facts, _host: Host, observation: Observation) -> Iterator[Finding]:
     if not facts.topology["is_new"]:
         plugin = _network.PLUGINS[facts.topology["network"]["plugin"]]
-        yield from (Finding(text, ERROR) for text in plugin.change_problems(facts.flannel_network, observation["contents"]))
+        yield from plugin.change_problems(facts.flannel_network, contents)
 
 
 def setting_changes(settings: Mapping[str, Any], *, recorded: str) -> list[str]:

@@ -61,6 +61,7 @@ class Facts:
         restores: whether the run restores a snapshot.
         applies_inventory: whether the playbook is site or upgrade, whose success says that the hosts run as the inventory has it.
         version_change: None if all hosts run the wanted versions.
+        witnesses: the files with fixed settings of each master that the run has asked, also outside its limit.
     """
 
     topology: Topology
@@ -69,6 +70,7 @@ class Facts:
     restores: bool = False
     version_change: VersionChange | None = None
     applies_inventory: bool = False
+    witnesses: Mapping[str, Mapping[str, str]] = dataclasses.field(default_factory=dict)
 
 
 Check = Callable[[Facts], Iterable[Finding]]

@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model imp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_options import FIXED_SETTINGS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_shape import (
     BOOLEAN,
     LARGEST,
@@ -86,6 +87,7 @@ class Testimony:
         signing: digest of the key that signs tokens. Empty if its two copies differ, because one of them is only damaged.
         pools: its record of the pools; empty if it has none.
         authorization: the file with the hosts that its API server refuses.
+        settings: its files with the settings that cannot change, by path. The preflight compares them.
         members: None if no member has answered it.
         masters: None if it has no API server.
         endpoints: the unexpected members that its API server uses.
@@ -102,6 +104,7 @@ class Testimony:
     signing: str = ""
     pools: Mapping[str, Any] = dataclasses.field(default_factory=dict)
     authorization: str = ""
+    settings: Mapping[str, str] = dataclasses.field(default_factory=dict)
     members: Peers | None = None
     masters: Peers | None = None
     endpoints: Sequence[Peer] = ()
@@ -123,6 +126,7 @@ def question(topology: Topology, *, all_nodes: bool = False) -> dict[str, Any]:
             MEMBER_CERTIFICATE,
             _pool_secrets.RECORD,
             _authorization.PATH,
+            *FIXED_SETTINGS,
         ],
         "storage": list(STORAGE),
         "digests": list(SIGNING_KEYS),
@@ -159,6 +163,7 @@ def parse(host: str, answer: Any) -> Testimony:
         signing=signing.pop() if len(signing) == 1 else "",
         pools=pools,
         authorization=contents.get(_authorization.PATH, ""),
+        settings={path: contents.get(path, "") for path in FIXED_SETTINGS},
         members=_peers(answer["members"]),
         masters=_peers(answer["masters"]),
         endpoints=[Peer(**one) for one in answer["endpoints"]],

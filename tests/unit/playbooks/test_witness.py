@@ -106,6 +106,15 @@ def test_run_on_a_worker_gives_no_certificates_to_a_host_that_the_masters_refuse
     assert cluster.host(new).state["certificates"] == {}
 
 
+def test_run_on_a_new_worker_compares_the_fixed_settings_with_a_master(cluster):
+    (new,) = cluster.add_workers(1)
+    cluster.variables |= {"cluster_pod_network": "10.128.0.0/14", "flannel_backend": {"Type": "host-gw"}}
+    run = cluster.playbook("site", f"--limit={new}")
+    assert (run.code, run.changed) == (2, []), run.output[-3000:]
+    for words in ("m1: The cluster was built with other settings", "to 10.128.0.0/14", "host-gw"):
+        assert words in " ".join(run.output.split())
+
+
 @pytest.mark.long
 def test_dead_master_leaves_by_remove_and_is_confirmed_until_then(cluster):
     cluster.change("m3", dead=True)

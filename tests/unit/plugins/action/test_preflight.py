@@ -10,8 +10,8 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import preflight
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import NODE_SETTINGS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_options import SETTINGS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._immutable import SETTINGS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, Facts, Finding
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
 from tests import observations
