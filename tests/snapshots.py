@@ -24,6 +24,12 @@ def stored_object(data: Mapping[str, str], *, kind: str = "", immutable: bool = 
     )
 
 
+def with_networks(field: int, *networks: str) -> bytes:
+    """A Node or a ServiceCIDR that has only these networks in a field of its spec."""
+    spec = _protobuf.message_of((field, network.encode()) for network in networks)
+    return _objects.PREFIX + _protobuf.message_of([(2, _protobuf.message_of([(2, spec)]))])
+
+
 def write(path: Path, writes: Mapping[str, bytes] | Iterable[tuple[str, bytes | None]]) -> Path:
     """A snapshot after these writes, each a path and its content. None deletes the path. The records of all revisions stay in the file."""
     records = []

@@ -25,7 +25,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
     _snapshot,
     _snapshot_files,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Pool
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Pool, Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets, _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _value_checks
 
@@ -42,6 +42,7 @@ class ActionModule(_base.LocalAction):
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         **_backups.ARGUMENT_SPEC,
         "api_server_flags": {"type": "dict", "default": {}},
+        "controller_manager_flags": {"type": "dict", "default": {}},
         "encrypted_resources": {"type": "list", "elements": "str", "default": ["secrets"]},
         "lost_keys": {"type": "list", "elements": "str", "default": [], "no_log": False},
         "older_keys": {"type": "bool", "default": False, "no_log": False},
@@ -60,7 +61,7 @@ class ActionModule(_base.LocalAction):
             usage = f"Name a snapshot with -e restore_snapshot=PATH. The playbooks save them in {backups.snapshot_directory}."
             raise _base.Refused(f"Nothing was changed. {error} {usage}") from None
         try:
-            found = self._fit(path, backups, arguments, pools=_cluster_topology.of(task_vars)["pools"])
+            found = self._fit(path, backups, arguments, topology=_cluster_topology.of(task_vars))
         except (_snapshot.SnapshotError, _authority.AuthorityError, _x509.X509Error) as error:
             raise _base.Refused(f"Nothing was {'changed' if arguments['state'] == 'checked' else 'stopped'}. {error}") from None
         newest = backups.newest_local() if arguments["snapshot"] == _backups.LATEST else None
@@ -69,7 +70,8 @@ class ActionModule(_base.LocalAction):
         del facts["problem"]
         return {**facts, **found, "snapshot": str(path), "minimum_revision": _snapshot_plan.revision_at(time.time())}
 
-    def _fit(self, path: Path, backups: _backups.Backups, arguments: Mapping[str, Any], *, pools: Mapping[str, Pool]) -> dict[str, Any]:
+    def _fit(self, path: Path, backups: _backups.Backups, arguments: Mapping[str, Any], *, topology: Topology) -> dict[str, Any]:
+        pools, network = topology["pools"], topology["network"]
         store = _authority.AuthorityStore(backups.pki_directory, backups.pki_passphrase)
         is_own = _value_checks.ENCRYPTION_FLAG in arguments["api_server_flags"]
         needs = _snapshot.needs(_snapshot.values(path))
@@ -81,6 +83,9 @@ class ActionModule(_base.LocalAction):
         plan = _restore_plan.Plan(current, keys)
         for value in _snapshot.values(path):
             plan.content(value)
+        flags = {"api_flags": arguments["api_server_flags"], "controller_flags": arguments["controller_manager_flags"]}
+        if problem := _restore_report.other_networks(plan, pods=network["pods"], services=network["services"], **flags):
+            raise _snapshot.SnapshotError(problem)
         if problem := _restore_report.missing_keys(plan.unreadable, search, lost=arguments["lost_keys"]):
             raise _snapshot.SnapshotError(problem)
         older = [*_older_keys(backups.pki_directory, search, own_keys), *_older_authority(store, plan), *_older_tokens(pools, plan)]

@@ -13,6 +13,7 @@ author: quorate.kubernetes contributors (@quorate)
 description:
   - Verifies a snapshot on the control node, and finds the keys that decrypt its values, in O(pki_directory), in archives and in the backup storage.
   - Fails if a key is missing, or if the CAs, keys or tokens of the control node are older than those of the snapshot. No host is contacted.
+  - Fails if the snapshot has another service network than the inventory, or if no subnet of its Nodes is in the pod network.
   - The snapshot itself is never changed.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
@@ -39,6 +40,11 @@ options:
       - Opens these archives, and those of the backup storage.
     type: str
     default: ""
+  controller_manager_flags:
+    description:
+      - The flags that the user gives the controller manager. If they change who assigns the subnets of Nodes, these are not checked.
+    type: dict
+    default: {}
   encrypted_resources:
     description:
       - The resources that the API servers encrypt.

@@ -1,21 +1,27 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: reads and changes Secrets and ConfigMaps in the form in which API servers store them.
+"""Private to quorate.kubernetes: reads and changes objects in the form in which API servers store them.
 
 That is a prefix and an envelope in Protocol Buffers, which has the object. What is stored in another form has no data here.
 """
 
 from __future__ import annotations
 
+import ipaddress
 import re
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _protobuf
+
+Network = ipaddress.IPv4Network | ipaddress.IPv6Network
 
 PREFIX = b"k8s\0"
 _OBJECT = 2
 _DATA, _TYPE, _IMMUTABLE = 2, 3, 5
 _NAME, _VALUE = 1, 2
+_SPEC = 2
+SERVICE_CIDRS, POD_CIDRS = 1, 7
+"""Fields in the spec of a ServiceCIDR, and of a Node."""
 
 _CERTIFICATE = re.compile(rb"-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\\\s]+)-----END CERTIFICATE-----")
 
@@ -31,6 +37,15 @@ def type_of(secret: bytes) -> str:
 
 def is_immutable(secret: bytes) -> bool:
     return bool(dict(_protobuf.fields(_object(secret))).get(_IMMUTABLE))
+
+
+def networks(stored: bytes, field: int) -> list[Network]:
+    """The networks in a field of the spec. A damaged object has none."""
+    spec = _protobuf.one_of(_object(stored), _SPEC)
+    try:
+        return [ipaddress.ip_network(text.decode(), strict=False) for text in _protobuf.all_of(spec, field)]
+    except ValueError:
+        return []
 
 
 def without(stored: bytes, name: str) -> bytes:

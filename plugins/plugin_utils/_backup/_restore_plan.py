@@ -24,6 +24,7 @@ _SECRETS = f"/registry/secrets/{_pools.NAMESPACE}/"
 _BOOTSTRAP_TOKEN = f"{_SECRETS}bootstrap-token-"
 _POOL_DEFINITION = _SECRETS + _pools.secret_name("")
 _POOL_SETTINGS = f"/registry/configmaps/{_pools.NAMESPACE}/{_pools.APPROVER_OBJECT}"
+_SERVICE_CIDR, _NODES = "/registry/servicecidrs/kubernetes", "/registry/minions/"
 _ROOT_CA = "/registry/configmaps/kube-system/kube-root-ca.crt"
 _PUBLISHES_CAS = re.compile(
     r"/registry/configmaps/([^/]+/kube-root-ca\.crt|kube-system/(extension-apiserver-authentication|quorate-kubelet-ca))"
@@ -70,6 +71,8 @@ class Plan:
         unreadable: the values that are left out because no key decrypts them, by the name of their key.
         root_bundle: the CAs of Kubernetes at the time of the snapshot, as PEM.
         token_versions: those of the pools at that time.
+        service_networks: those that the API servers had.
+        node_subnets: the pod subnets of all Nodes.
     """
 
     def __init__(self, current: Current, keys: Mapping[str, _encryption.Key] | None) -> None:
@@ -81,6 +84,8 @@ class Plan:
         self.unreadable: dict[str, list[str]] = collections.defaultdict(list)
         self.root_bundle = b""
         self.token_versions: dict[str, int] = {}
+        self.service_networks: list[_objects.Network] = []
+        self.node_subnets: list[_objects.Network] = []
 
     @property
     def changes(self) -> bool:
@@ -118,6 +123,10 @@ class Plan:
     def _note(self, path: str, plain: bytes) -> None:
         if path == _ROOT_CA:
             self.root_bundle = _objects.data(plain).get("ca.crt", b"")
+        if path == _SERVICE_CIDR:
+            self.service_networks = _objects.networks(plain, _objects.SERVICE_CIDRS)
+        if path.startswith(_NODES):
+            self.node_subnets += _objects.networks(plain, _objects.POD_CIDRS)
         if path == _POOL_SETTINGS:
             with contextlib.suppress(ValueError, KeyError, TypeError, AttributeError):  # somebody has edited it
                 pools = json.loads(_objects.data(plain)["settings.json"])["pools"]

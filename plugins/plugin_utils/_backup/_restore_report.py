@@ -6,12 +6,15 @@
 from __future__ import annotations
 
 import collections
+import ipaddress
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, show_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _keys, _restore_plan, _snapshot
 
 SHOWN = 5
+OWN_SUBNETS = ("allocate-node-cidrs", "cidr-allocator-type")
+"""With these flags of the controller manager, the subnets of Nodes may be outside the pod network."""
 
 
 def steps(plan: _restore_plan.Plan, search: _keys.Search) -> Iterator[str]:
@@ -47,6 +50,30 @@ def missing_keys(unreadable: Mapping[str, Sequence[str]], search: _keys.Search, 
         f"If the keys are lost for good, nobody can read these values. To restore everything else, add -e restore_lost_keys={names}",
     ]
     return "\n".join(lines)
+
+
+def other_networks(
+    plan: _restore_plan.Plan, *, pods: Sequence[str], services: Sequence[str], api_flags: Collection[str], controller_flags: Collection[str]
+) -> str:
+    """Why the addresses in the snapshot do not fit the networks of the inventory. Empty if they do, or if the snapshot does not tell."""
+    reasons = []
+    then, now = set(plan.service_networks), set(map(ipaddress.ip_network, services))
+    # The flag may add an IPv6 network to that of the inventory.
+    if then and not (now <= then if "service-cluster-ip-range" in api_flags else now == then):
+        reasons.append(f"Its service network is {', '.join(map(str, plan.service_networks))}, but the inventory has {', '.join(services)}.")
+    if plan.node_subnets and not any(flag in controller_flags for flag in OWN_SUBNETS):
+        for network in map(ipaddress.ip_network, pods):
+            # A snapshot has only the subnets, not their network. One Node with a wrong subnet must not prevent a restore.
+            if not any(subnet.network_address in network for subnet in plan.node_subnets):
+                subnets = ", ".join(map(str, plan.node_subnets[:SHOWN]))
+                reasons.append(f"Its Nodes have pod subnets such as {subnets}, but the inventory has the pod network {network}.")
+    if not reasons:
+        return ""
+    return (
+        f"The snapshot is from a cluster with other networks, so pods and Services would not work. {' '.join(reasons)} Choose another snapshot, "
+        "or set cluster_pod_network, cluster_service_network and their IPv6 variables as they were then. If the hosts run with the new networks, "
+        "run reset before the restore."
+    )
 
 
 def _count(values: int) -> str:

@@ -16,7 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.filter.encryption_resources 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _tokens
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _restore_plan, _snapshot
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _authority_apply, _pool_secrets
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _objects
 from tests.integration.smoke.test_coredns import unpack
@@ -75,7 +75,8 @@ def entry_of(cluster, path, name):
 
 def prepare(folder, snapshot):
     """Run the module restore_source, and keep the file that it returns."""
-    topology = {"directory": str(folder), "remote": {}, "pools": {"web": {"token_version": 2}}}
+    network = {"pods": ["10.244.0.0/16"], "services": ["10.96.0.0/16"]}
+    topology = {"directory": str(folder), "remote": {}, "network": network, "pools": {"web": {"token_version": 2}}}
     places = dict.fromkeys(("snapshot_directory", "archive_directory"), str(snapshot.parent))
     arguments = {"snapshot": "latest", "state": "prepared", "pki_directory": f"{folder}/pki", "archive_passphrase": "passphrase", **places}
     tasks = [
@@ -104,6 +105,9 @@ def test_snapshot_comes_back_with_the_current_keys_and_without_former_trust(tmp_
         token["metadata"]["annotations"] = {"kubernetes.io/service-account.name": "robot"}
         account = {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": "robot", "namespace": "kube-system"}}
         cluster.create(secret("large", data={"a": LARGE}), secret("changed"), secret("deleted"), account, token, *pools)
+        cluster.create(
+            {"apiVersion": "v1", "kind": "Node", "metadata": {"name": "w1"}, "spec": {"podCIDRs": ["10.244.1.0/24", "fd00::/64"]}}
+        )
         cluster.patch(f"{SYSTEM}/secrets/changed", {"stringData": {"a": "second"}})
         cluster.kubectl("delete", "secret", "deleted", "--namespace=kube-system")
         old_token = entry_of(cluster, "secrets/robot", "token")
@@ -112,6 +116,10 @@ def test_snapshot_comes_back_with_the_current_keys_and_without_former_trust(tmp_
         etcd("etcdctl", f"--endpoints={cluster.etcd}", "snapshot", "save", snapshot)
         in_etcd = {path: content for path, content in stored(cluster).items() if path.startswith("/registry/secrets/")}
     assert {value.path: value.content for value in _snapshot.values(snapshot) if value.resource == "secrets"} == in_etcd
+    plan = _restore_plan.Plan(_restore_plan.Current(None, [], frozenset(), None, {}), None)
+    for value in _snapshot.values(snapshot):
+        plan.content(value)
+    assert list(map(str, [*plan.service_networks, *plan.node_subnets])) == ["10.96.0.0/16", "10.244.1.0/24", "fd00::/64"]
     (backups / "20260101T000001Z.pki.vault").write_bytes(_archive.encrypted(_archive.files_of(old.directory), "passphrase"))
 
     authority, new = make_pki(after)

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _objects
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _authority_apply, _rotation, _x509
 from tests import snapshots
 from tests.unit.playbooks.test_control_node_files import role, run
@@ -98,3 +99,9 @@ def test_checkout_that_is_older_than_the_snapshot_is_refused_without_any_running
         assert (code == 0) == allowed, output
         for words in (f"lacks the newer key {name}", "lacks the newer CA", "token_version 1 in the inventory, but 2"):
             assert words in output
+
+
+def test_snapshot_with_other_networks_is_refused(store, tmp_path):
+    backup(store, 1, {"/registry/minions/w1": snapshots.with_networks(_objects.POD_CIDRS, "10.128.1.0/24")})
+    code, output = preflight(tmp_path)
+    assert (code, "Nothing was changed" in output, "10.128.1.0/24" in output) == (2, True, True), output

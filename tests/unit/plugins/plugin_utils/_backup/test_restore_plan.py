@@ -8,8 +8,14 @@ import json
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _objects, _restore_plan, _snapshot
-from tests.snapshots import stored_object
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
+    _encryption,
+    _objects,
+    _restore_plan,
+    _restore_report,
+    _snapshot,
+)
+from tests.snapshots import stored_object, with_networks
 
 OLD, NEW, LOST = (_encryption.Key(name, name.encode().ljust(32)) for name in ("old", "new", "lost"))
 NAMESAKE = _encryption.Key("new", bytes(32))
@@ -110,3 +116,32 @@ def test_token_of_a_dropped_key_is_removed(signer, fields, current, keeps):
 def test_damaged_object_is_restored_as_it_is():
     damaged = _objects.PREFIX + b"\x12\xff"
     assert decide("/registry/secrets/kube-system/bootstrap-token-abcdef", under(OLD, damaged))[0] == under(NEW, damaged)
+
+
+SERVICES, DUAL = ["10.96.0.0/16"], ["10.96.0.0/16", "fd00:96::/112"]
+
+
+@pytest.mark.parametrize(
+    ("services", "subnets", "inventory", "expected"),
+    [
+        pytest.param(SERVICES, ["10.244.1.0/24"], {}, "", id="the same"),
+        pytest.param([], [], {}, "", id="snapshot does not tell"),
+        pytest.param(["damaged"], ["damaged"], {}, "", id="damaged"),
+        pytest.param(["10.97.0.0/16"], [], {}, "service network is 10.97.0.0/16", id="other services"),
+        pytest.param(DUAL, [], {}, "fd00:96::/112", id="no longer dual-stack"),
+        pytest.param(DUAL, [], {"api_flags": ["service-cluster-ip-range"]}, "", id="dual-stack by a flag"),
+        pytest.param(SERVICES, [], {"services": DUAL}, "fd00:96::/112", id="now dual-stack"),
+        pytest.param(SERVICES, ["10.128.1.0/24"], {}, "pod subnets such as 10.128.1.0/24", id="other pods"),
+        pytest.param(SERVICES, ["10.244.1.0/24"], {"pods": ["10.244.0.0/14"]}, "", id="wider pod network"),
+        pytest.param(SERVICES, ["10.128.1.0/24", "10.244.1.0/24"], {}, "", id="one wrong Node"),
+        pytest.param(SERVICES, ["10.128.1.0/24"], {"controller_flags": ["allocate-node-cidrs"]}, "", id="own subnets"),
+        pytest.param(SERVICES, ["10.244.1.0/24", "fd01::/64"], {"pods": ["10.244.0.0/16", "fd02::/52"]}, "fd02::/52", id="other IPv6 pods"),
+    ],
+)
+def test_networks_of_the_snapshot_have_to_fit_the_inventory(services, subnets, inventory, expected):
+    _content, plan = decide("/registry/servicecidrs/kubernetes", with_networks(_objects.SERVICE_CIDRS, *services))
+    for number, subnet in enumerate(subnets):
+        plan.content(_snapshot.Value(f"/registry/minions/w{number}", with_networks(_objects.POD_CIDRS, subnet)))
+    usual = {"pods": ["10.244.0.0/16"], "services": SERVICES, "api_flags": [], "controller_flags": []}
+    problem = _restore_report.other_networks(plan, **{**usual, **inventory})
+    assert expected in problem if expected else not problem
