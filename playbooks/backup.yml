@@ -1,6 +1,7 @@
 ---
 # Saves an etcd snapshot on a member and on the control node, and the CAs and keys in an encrypted archive.
 # It checks that the archive decrypts the snapshot. With cluster_remote, both also go there.
+# Manual: docs/backup.md#make-a-backup
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
   vars: {__cluster_needs: etcd, __cluster_saves_keys: true}

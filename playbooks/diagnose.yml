@@ -2,6 +2,8 @@
 # Writes one archive for a bug report or a colleague: ansible-playbook -i INVENTORY quorate.kubernetes.diagnose
 # It changes nothing, and takes no lock. -e diagnose_hosts=w1,w2 adds the journals of these hosts to those of the hosts in trouble.
 # No host and no step may end the run: the archive says what it lacks.
+# Usual variables: diagnose_hosts, diagnose_lines, diagnose_directory
+# Manual: docs/troubleshooting.md#still-stuck
 - name: Check the inventory, and read the records
   import_playbook: stages/begin.yml
   vars:

@@ -1,6 +1,8 @@
 ---
 # Proves that the latest backup restores: ansible-playbook -i INVENTORY quorate.kubernetes.drill
 # It restores the snapshot into a throwaway etcd, decrypts a Secret with the keys of the backup, and cleans up. The cluster is not changed.
+# Usual variables: drill_snapshot
+# Manual: docs/backup.md#test-a-backup-with-a-drill
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
   vars: {__cluster_needs: etcd}

@@ -3,6 +3,7 @@
 # A member whose data is damaged needs no spare: it joins again on its host.
 # The decision needs answers from a majority of the members. Without quorum nothing is changed.
 # The watcher (playbook watch_etcd) runs it with -e heal_mode=patient. Then it ignores short outages and limits the number of replacements.
+# Manual: docs/etcd.md#replace-dead-members-automatically
 - name: Check the inventory, and read the records
   import_playbook: stages/begin.yml
   vars:

@@ -1,5 +1,6 @@
 ---
-# The rulebook heal_etcd of Event-Driven Ansible calls this playbook. It runs the playbook heal like the watcher does, with the inventory of the event.
+# Runs the playbook heal for the rulebook heal_etcd of Event-Driven Ansible. It does so like the watcher, with the inventory of the event.
+# Manual: roles/heal/README.md#event-driven-ansible
 - name: Heal etcd
   hosts: localhost
   connection: local

@@ -1,6 +1,8 @@
 ---
 # Lists the runs that have changed the cluster, and why they restarted components: ansible-playbook -i INVENTORY quorate.kubernetes.history
 # It changes nothing. -e cluster_history_length=100 lists more than the last 20.
+# Usual variables: cluster_history_length
+# Manual: docs/team.md#see-who-changed-what
 - name: Check the inventory, and read the records
   import_playbook: stages/begin.yml
   vars:

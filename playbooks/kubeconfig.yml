@@ -1,6 +1,8 @@
 ---
 # Writes a kubeconfig for a user beside the inventory: ansible-playbook -i INVENTORY quorate.kubernetes.kubeconfig -e pki_user=alice
 # -e pki_user_namespace=shop -e pki_user_role=edit also gives the user rights in a namespace.
+# Usual variables: pki_user, pki_user_groups, pki_user_namespace, pki_user_role, pki_user_days
+# Manual: docs/access.md#give-access-to-one-namespace
 - name: Check the inventory, and read the records
   import_playbook: stages/begin.yml
   vars:

@@ -2,6 +2,8 @@
 # Compacts and defragments etcd, one member at a time and the leader last. Then it disarms the alarms. --check prints the plan.
 # With -e etcd_corrupt_member=NAME it first removes a member that has the alarm CORRUPT. The data of that member is backed up on its host.
 # If that member does not start because its data is damaged, it is backed up too, and the member joins again.
+# Usual variables: etcd_corrupt_member, etcd_defragment, etcd_compact
+# Manual: docs/etcd.md
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
   vars: {__cluster_needs: etcd}

@@ -2,6 +2,8 @@
 # Reboots the hosts that need it, while the cluster serves: ansible-playbook -i INVENTORY quorate.kubernetes.reboot
 # -e reboot_upgrade_packages=true upgrades their packages first. -e reboot_all=true reboots all hosts. --check lists the hosts in their order, and why.
 # The run holds the run lock, so the playbook heal does not replace an etcd member meanwhile.
+# Usual variables: reboot_all, reboot_upgrade_packages
+# Manual: docs/workers.md#reboot-hosts-and-install-os-updates
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
   vars:

@@ -3,6 +3,8 @@
 # With -e remove_members=m3 only the etcd member is removed. The host keeps its other components.
 # With -e remove_hosts=w2 -e remove_compromised=true the API servers refuse the host first, and the host is never contacted.
 # A host may be dead, or already removed from the inventory. --check prints what would be done.
+# Usual variables: remove_hosts, remove_members, remove_compromised
+# Manual: docs/workers.md#remove-a-worker
 - name: Find the hosts that leave
   hosts: all
   strategy: ansible.builtin.linear

@@ -1,5 +1,7 @@
 ---
 # Removes everything that the collection installed on the hosts: on all of them, or on those of --limit. Needs -e reset_confirmed=true.
+# Usual variables: reset_confirmed, reset_delete_data, reset_delete_pki
+# Manual: docs/workers.md#uninstall-the-cluster
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
   vars:

@@ -3,6 +3,8 @@
 # ansible-playbook -i INVENTORY quorate.kubernetes.restore -e restore_snapshot=snapshots/20261121T120000Z.db
 # It reports what would be lost, and asks for confirmation. etcd is restored on the members that the inventory names, which may be new hosts.
 # If etcd still has its quorum, repair the cluster with remove and site instead. That loses nothing.
+# Usual variables: restore_snapshot, restore_confirmed, restore_older_keys, restore_lost_keys
+# Manual: docs/backup.md#restore-a-snapshot
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
   vars:

@@ -2,6 +2,8 @@
 # Replaces the CAs while the cluster works: ansible-playbook -i INVENTORY quorate.kubernetes.rotate_ca
 # -e rotate_only=etcd replaces only that one of kubernetes, etcd, front_proxy and pools. -e rotate_until=use stops before the old ones are refused.
 # If the run is interrupted, run it again.
+# Usual variables: rotate_only, rotate_until, rotate_ignore_outdated_clients
+# Manual: docs/certificates.md#rotate-the-cas
 - name: Replace the CAs
   import_playbook: stages/rotation.yml
   vars:

@@ -2,6 +2,8 @@
 # Replaces the keys that sign tokens and encrypt Secrets while the cluster works: ansible-playbook -i INVENTORY quorate.kubernetes.rotate_keys
 # -e rotate_only=encryption replaces only that one of service_account and encryption.
 # The old key for tokens is accepted until they have expired. The run says when to refuse it, and how.
+# Usual variables: rotate_only, rotate_until, rotate_token_seconds
+# Manual: docs/certificates.md#rotate-cas-and-keys
 - name: Replace the keys
   import_playbook: stages/rotation.yml
   vars:

@@ -2,6 +2,8 @@
 # Installs a systemd timer on the control node, which runs the playbook backup every day. Needs root on the control node:
 # ansible-playbook -i INVENTORY quorate.kubernetes.schedule_backup --become
 # -e pki_backup_timer=false removes the timer.
+# Usual variables: pki_backup_timer
+# Manual: docs/backup.md#schedule-backups
 - name: Check the inventory
   import_playbook: stages/check_inventory.yml
 

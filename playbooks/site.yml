@@ -1,5 +1,6 @@
 ---
 # Builds the cluster that the inventory describes, or changes it to match. Run it as often as you like.
+# Manual: docs/get-started.md
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
   vars:

@@ -1,6 +1,8 @@
 ---
 # Writes the user data with which machines join each pool: ansible-playbook -i INVENTORY quorate.kubernetes.user_data
 # The files are in the user_data directory beside the inventory.
+# Usual variables: pools_user_data_directory
+# Manual: docs/pools.md#create-a-pool
 - name: Check the inventory, and read the records
   import_playbook: stages/begin.yml
   vars:

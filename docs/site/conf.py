@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
-from sphinx.application import Sphinx
+import sys
+from pathlib import Path
+
+sys.path[:0] = [str(Path(__file__).parent), str(Path(__file__).parents[2])]
 
 project = "quorate.kubernetes"
 author = "quorate.kubernetes contributors"
 project_copyright = author
 html_title = project
 
-extensions = ["myst_parser", "sphinx_antsibull_ext"]
-root_doc = "index"
-exclude_patterns = ["docs/README.md", "docs/site"]  # the index is made of them
+extensions = ["myst_parser", "sphinx_antsibull_ext", "navigation", "search_index"]
+root_doc = "docs/README"
+exclude_patterns = ["docs/site"]
+templates_path = ["_templates"]
 # Generated pages of modules refer to Ansible's own documentation, which is on the Internet. `make lint` checks the rest of their references.
-suppress_warnings = ["ref.ref", "ref.envvar"]
+suppress_warnings = ["ref.ref", "ref.envvar", "misc.highlighting_failure"]
 
 # Anchors of headings are made as GitHub makes them, so that links work in both places.
 myst_heading_anchors = 3
@@ -28,22 +32,3 @@ pygments_style = "friendly"
 pygments_dark_style = "github-dark"
 # Names of variables are long: "--" and quotes in them must stay as they are.
 smartquotes = False
-
-# The page that lists the roles stands above their pages. In the repository it is plain Markdown.
-ROLES = """
-```{toctree}
-:hidden:
-:glob:
-
-/roles/*/README
-```
-"""
-
-
-def add_pages_of_roles(_app: Sphinx, page: str, content: list[str]) -> None:
-    if page == "docs/reference/roles":
-        content[0] += ROLES
-
-
-def setup(app: Sphinx) -> None:
-    app.connect("source-read", add_pages_of_roles)

@@ -1,4 +1,4 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs Kubernetes' own end-to-end tests on a cluster of the lab. See docs/reference/conformance.md."""
+"""Runs Kubernetes' own end-to-end tests on a cluster of the lab. See lab/README.md#conformance-tests."""

@@ -24,7 +24,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "unit_template": {"type": "str", "default": "pool-agent.service.j2"},
 }
 
-NO_POOLS = "The inventory has no pools. Describe them in cluster_pools, and run site. See docs/howto/pools.md."
+NO_POOLS = "The inventory has no pools. Describe them in cluster_pools, and run site. See docs/pools.md."
 NO_ENDPOINT = (
     "The user data has the addresses of the masters, and works as long as one of them stays. Set cluster_api_endpoint to outlive them."
 )

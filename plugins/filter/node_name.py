@@ -10,7 +10,8 @@ short_description: Convert the name of a host to that of its Node
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Kubernetes accepts only lower-case letters, digits, dashes and dots. Other names of the inventory are converted, as docs/howto/address.md describes.
+  - Kubernetes accepts only lower-case letters, digits, dashes and dots.
+    Other names of the inventory are converted, as docs/hosts.md#names-and-addresses describes.
 positional: _input
 options:
   _input:

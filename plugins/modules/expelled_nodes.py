@@ -61,7 +61,7 @@ options:
     type: int
     default: 90
 notes:
-  - The page C(docs/howto/compromised-host.md) of the collection has the procedure.
+  - The page C(docs/security.md#expel-a-compromised-host) of the collection has the procedure.
 """
 
 EXAMPLES = r"""

@@ -96,7 +96,7 @@ begun:
   returned: success
   type: float
 report:
-  description: The content of C(status.json), as docs/howto/health.md describes it.
+  description: The content of C(status.json), as roles/status/README.md#the-format-of-statusjson describes it.
   returned: success
   type: dict
 """

@@ -1,17 +1,20 @@
 """Generate the reference documentation: python -m tests.gate.pages (make docs).
 
 - roles/*/README.md: the table of variables, from meta/argument_specs.yml. The text above the table is written by hand.
+- roles/status/README.md: also the table of the checks of the playbook status.
 - docs/reference/variables.md and versions.md: the whole page.
+- docs/reference/playbooks.md: the table of playbooks, from the comment at the top of each.
 - docs/reference/ports.md and files.md: the tables of ports, metrics and units, from the component table.
 - docs/reference/modules.md: the tables of modules, from their documentation.
 - docs/reference/sizes.md: the table of settings by size.
-- roles/status/README.md: the table of the checks of the playbook status.
 - docs/reference/cis.md: the table of CIS checks, from tests/cluster/cis.py.
+- a forward page for each old address that code has named.
 """
 
 from __future__ import annotations
 
 import ast
+import os
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
@@ -23,6 +26,7 @@ import yaml
 from plugins.module_utils import _component_table
 from plugins.plugin_utils._inventory import _size_table
 from tests.cluster import cis
+from tests.gate import moved, variable_page
 
 HEADING = "## Variables"
 TABLE = "| variable | type | default | meaning |"
@@ -31,6 +35,8 @@ MAIN = "main"
 CHECKS = "| Check | Requirement | Result |"
 ROOT = Path(__file__).resolve().parents[2]
 REFERENCE = ROOT / "docs/reference"
+# How code names a page: by its path in the collection, with or without an anchor.
+ADDRESS = r"((?:docs/[\w/-]+|roles/\w+/README)\.md)(?:#([\w-]+))?"
 
 
 def markdown(value: str | Sequence[str] | None) -> str:
@@ -41,6 +47,16 @@ def markdown(value: str | Sequence[str] | None) -> str:
     pieces = text.split("`(")
     closed = [piece.replace(")", "`", 1) for piece in pieces[1:]]
     return "`".join([pieces[0], *closed]).replace("|", "\\|").replace("\n", " ").strip()
+
+
+def linked(text: str, *, directory: Path) -> str:
+    """Turn each address of the manual in a text into a link, for a page in this directory."""
+
+    def link(address: re.Match[str]) -> str:
+        title = (ROOT / address[1]).read_text(encoding="utf-8").partition("\n")[0].removeprefix("# ")
+        return f"[{title}]({os.path.relpath(ROOT / address[0], directory)})"
+
+    return re.sub(rf"(?<= ){ADDRESS}", link, text)
 
 
 def yaml_text(value: Any) -> str:
@@ -82,11 +98,17 @@ def defaults_of(role: Path) -> dict[str, Any]:
     return dict(yaml.safe_load(path.read_text(encoding="utf-8")) or {}) if path.exists() else {}
 
 
+def shown_defaults(role: Path) -> dict[str, Any]:
+    """The defaults that a new cluster gets. The role has the pod network of clusters without a record of it."""
+    return {**defaults_of(role), "cluster_pod_network": constant(ROOT / "plugins/plugin_utils/_inventory/_scale.py", "WIDE_POD_NETWORK")}
+
+
 def rendered(role: Path) -> str:
     """The updated README.md of a role."""
     readme = role / "README.md"
     text = readme.read_text(encoding="utf-8") if readme.exists() else ""
-    return page(text, role=role.name, specs=specs_of(role), defaults=defaults_of(role))
+    by_hand, table, rows = page(text, role=role.name, specs=specs_of(role), defaults=shown_defaults(role)).partition(TABLE)
+    return by_hand + table + linked(rows, directory=role)
 
 
 def with_checks(text: str) -> str:
@@ -100,25 +122,18 @@ def with_checks(text: str) -> str:
 # --- docs/reference ----------------------------------------------------------------------------------------------------
 
 
-def all_variables(roles: Sequence[Path]) -> str:
-    """The page of all variables, by role. Required variables are left out, because the playbooks set them."""
-    lines = [
-        "# All variables",
-        "",
-        "Set variables in your inventory: see [Change flags and settings](../howto/settings.md). The page of each role has their types, and more about them.",
-    ]
+def variable_rows(roles: Sequence[Path]) -> dict[str, str]:
+    """The table row of each variable, by name. Left out are deprecated names, and required variables, which the playbooks set."""
+    result = {}
     for role in roles:
-        options = {name: option for entry in specs_of(role).values() for name, option in (entry.get("options") or {}).items()}
-        optional = {name: option for name, option in sorted(options.items()) if not option.get("required")}
-        if not optional:
-            continue
-        lines += ["", f"## {role.name}", "", f"[Page of the role](../../roles/{role.name}/README.md)", ""]
-        lines += ["| Variable | Default | Meaning |", "| --- | --- | --- |"]
-        for name, option in optional.items():
-            default = yaml_text(defaults_of(role)[name])
-            value = "computed" if "{{" in default else f"`{default}`".replace("|", "\\|")
-            lines.append(f"| `{name}` | {value} | {markdown(option.get('description'))} |")
-    return "\n".join(lines) + "\n"
+        defaults = shown_defaults(role)
+        for name, option in (one for entry in specs_of(role).values() for one in (entry.get("options") or {}).items()):
+            meaning = linked(markdown(option.get("description")), directory=REFERENCE)
+            if not option.get("required") and not meaning.startswith("Deprecated"):
+                default = yaml_text(defaults[name])
+                value = "*computed*" if "{{" in default else f"`{default}`".replace("|", "\\|")
+                result[name] = f"| `{name}` | {value} | {meaning} |"
+    return result
 
 
 def with_table(text: str, heading: str, rows: Iterable[str]) -> str:
@@ -131,17 +146,36 @@ def with_table(text: str, heading: str, rows: Iterable[str]) -> str:
     return before + "\n".join([heading, separator, *rows]) + (gap + rest or "\n")
 
 
+PLAYBOOKS = "| Playbook | What it does | Usual variables |"
+
+
+def playbook_row(name: str, source: str) -> str:
+    """From the comment at the top of a playbook: its first sentence, and its lines "Usual variables:" and "Manual:"."""
+    found = re.match(rf"---\n# (.*?)[:.]\s(?:.*\n)??(?:#.*\n)*?(?:# Usual variables: (.*)\n)?# Manual: ({ADDRESS})\n", source)
+    if not found:
+        raise ValueError(f"The comment at the top of playbooks/{name}.yml must begin with a sentence, and end with: # Manual: docs/PAGE.md")
+    summary = re.sub(r"the playbook (\w+)", r"`\1`", found[1])
+    usual = re.sub(r"\w+", r"`\g<0>`", found[2] or "")
+    return f"| [`{name}`]({os.path.relpath(ROOT / found[3], REFERENCE)}) | {summary}. | {usual} |"
+
+
+def with_playbooks(text: str) -> str:
+    """Update the table of playbooks. site comes first."""
+    paths = sorted(ROOT.glob("playbooks/*.yml"), key=lambda path: (path.stem != "site", path.stem))
+    return with_table(text, PLAYBOOKS, (playbook_row(path.stem, path.read_text(encoding="utf-8")) for path in paths))
+
+
 PORTS = "| Local port | Component | For |"
 METRICS = "| Component | Metrics |"
 UNITS = "| Unit | On |"
 HOSTS = {
-    "pool_approver": "masters, if the cluster has pools",
-    "etcd": "hosts of etcd",
-    "etcd_events": "hosts of etcd, with [a separate etcd for Events](../howto/events-etcd.md)",
+    "pool_approver": "masters, if the cluster has [pools](../pools.md)",
+    "etcd": "etcd nodes",
+    "etcd_events": "etcd nodes, with [a separate etcd for Events](../large-clusters.md#store-events-in-a-separate-etcd)",
     "master": "masters",
-    "etcd_balancer": "masters that are members of etcd, see [API servers and etcd](../etcd.md#api-servers-and-etcd)",
-    "network_policy": "masters and workers, if [network policies](../howto/network-policies.md) are enforced",
-    "virtual_address": "masters, with a [virtual address](../howto/virtual-address.md)",
+    "etcd_balancer": "masters that [prefer their own etcd member](../how-it-works.md#api-servers-and-etcd)",
+    "network_policy": "masters and workers, if [NetworkPolicies](../network.md#enforce-networkpolicies) are enforced",
+    "virtual_address": "masters, with a [virtual IP address](../api-address.md#use-a-virtual-ip-address-vip)",
     "node": "masters and workers",
     **{name: f"masters and workers with `container_runtime_name: {name}`" for name in _component_table.RUNTIMES},
 }
@@ -186,12 +220,17 @@ INTERNAL_MODULES = "| Internal module | Its step |"
 INTERNAL = "quorate.kubernetes._internal"
 
 
-def document(path: Path, name: str) -> Any:
-    """A documentation block of a plugin, without importing the plugin."""
+def constant(path: Path, name: str) -> Any:
+    """A literal of a plugin, without importing the plugin. None if it has none of this name."""
     for node in ast.parse(path.read_text(encoding="utf-8")).body:
         if isinstance(node, ast.Assign) and [getattr(target, "id", "") for target in node.targets] == [name]:
-            return yaml.safe_load(ast.literal_eval(node.value))
+            return ast.literal_eval(node.value)
     return None
+
+
+def document(path: Path, name: str) -> Any:
+    """A documentation block of a plugin."""
+    return yaml.safe_load(constant(path, name) or "")
 
 
 def with_modules(text: str, modules: Iterable[Mapping[str, Any]]) -> str:
@@ -226,16 +265,16 @@ def versions() -> str:
     lines = [
         "# Versions",
         "",
-        "Set `cluster_version` to the version of Kubernetes that you want. The other programs come in the versions of this table.",
+        "Set `cluster_version` to the version of Kubernetes that you want. The other binaries get the versions in this table.",
         "",
         "| | " + " | ".join(f"Kubernetes {line}" for line in releases) + " |",
         "| --- |" + " --- |" * len(releases),
         "| default patch version | " + " | ".join(one["kubernetes"] for one in releases.values()) + " |",
         *(f"| {name} | " + " | ".join(one[name] for one in releases.values()) + " |" for name in packages),
         "",
-        "The [limits](../../README.md#limits) say which of these versions the tests run.",
+        "[What is tested](../tested.md#tested) says which of these versions the tests run.",
         "",
-        "To install another version of a program, name it:",
+        "To install another version of a binary, pin it:",
         "",
         "```yaml",
         "# inventory/group_vars/all.yml",
@@ -244,10 +283,11 @@ def versions() -> str:
         "",
         "## Where the files come from",
         "",
-        "With `artifacts_source: official`, which is the default, the control node downloads these files. `amd64` may be `arm64`, and `x86_64` `aarch64`.",
-        "To put them into [a folder of your own](../howto/air-gap.md), unpack the archives and keep the names in the second column.",
+        "With `artifacts_source: official`, which is the default, the control node downloads these files.",
+        "For ARM hosts, read `arm64` for `amd64`, and `aarch64` for `x86_64`.",
+        "For an [air gap](../downloads.md#install-offline-in-an-air-gap), the first two columns are the layout of `artifacts_directory`.",
         "",
-        f"| Folder, for Kubernetes {newest} | Files | Address |",
+        f"| Directory, for Kubernetes {newest} | Files | URL |",
         "| --- | --- | --- |",
     ]
     for name, package in sorted(_component_table.artifacts().items()):
@@ -255,7 +295,7 @@ def versions() -> str:
         address = str(package.get("url") or "")
         for placeholder, value in (("{version}", version), ("{architecture}", "amd64"), ("{machine}", "x86_64"), ("{package}", name)):
             address = address.replace(placeholder, value)
-        address = f"`{address.replace('{file}', 'FILE')}`" if address else "[container image](../howto/air-gap.md)"
+        address = f"`{address.replace('{file}', 'FILE')}`" if address else "a container image"
         files = " ".join(f"`{file}`" for file in package["files"])
         lines.append(f"| `{name}/{version}/amd64` | {files} | {address} |")
     return "\n".join(lines) + "\n"
@@ -267,10 +307,12 @@ def generated() -> dict[Path, str]:
     modules = [document(path, "DOCUMENTATION") for path in sorted(ROOT.glob("plugins/modules/[a-z]*.py"))]
     pages = {
         **{role / "README.md": rendered(role) for role in roles},
-        REFERENCE / "variables.md": all_variables(roles),
+        REFERENCE / "variables.md": variable_page.page(variable_rows(roles)),
         REFERENCE / "versions.md": versions(),
+        **moved.forwards(),
     }
     tables: dict[Path, Callable[[str], str]] = {
+        REFERENCE / "playbooks.md": with_playbooks,
         REFERENCE / "ports.md": with_ports,
         REFERENCE / "files.md": with_units,
         REFERENCE / "modules.md": lambda text: with_modules(text, modules),
@@ -283,6 +325,7 @@ def generated() -> dict[Path, str]:
 
 def main() -> None:
     for path, text in generated().items():
+        path.parent.mkdir(exist_ok=True)
         path.write_text(text, encoding="utf-8")
 
 

@@ -9,10 +9,7 @@ source=.cache/docs/source
 # Sphinx reads only files in its source directory, so copy the pages. Keep their paths, so that relative links work.
 rm -rf "$source"
 mkdir -p "$source/modules"
-cp --recursive --parents docs inventories/*/hosts.yml roles lab/README.md CONTRIBUTING.md SECURITY.md "$source"
-mv "$source/docs/site/modules.md" "$source"
-# The start page is docs/README.md. Its links are relative to docs, so add that directory to them.
-sed --regexp-extended 's#\]\(([^:)]+\))#](docs/\1#g' docs/README.md | cat - docs/site/navigation.md >"$source/index.md"
+cp --recursive --parents docs changelogs/fragments inventories/*/hosts.yml roles lab/README.md CONTRIBUTING.md SECURITY.md "$source"
 
 ANSIBLE_COLLECTIONS_PATH=$root/collections antsibull-docs collection --use-current --squash-hierarchy --no-indexes --fail-on-error \
     --dest-dir "$source/modules" quorate.kubernetes

@@ -23,6 +23,7 @@ from tests.manual import names, pages, shell
 from tests.manual.pages import ROOT, Block
 
 HOSTS = "inventory/hosts.yml"
+INSTALLED = "~/.ansible/collections/ansible_collections/quorate/kubernetes/"
 CLUSTER = {
     "masters": {"hosts": {f"m{number}": {"ansible_host": f"192.0.2.1{number}"} for number in (1, 2, 3)}},
     "workers": {"hosts": {f"w{number}": {"ansible_host": f"192.0.2.2{number}"} for number in (1, 2)}},
@@ -59,7 +60,7 @@ class Checker:
         self._process.communicate()
 
     def problems(self, page: Path) -> list[str]:
-        checks = {"sh": self._script, "yaml": self._yaml, "text": _output, "ini": _ini, "haproxy": _named, "hcl": _named}
+        checks = {"sh": self._script, "yaml": self._yaml, "text": _output, "ini": _ini, "json": _json, "haproxy": _named, "hcl": _named}
         return [f"{block}: {problem}" for block in pages.blocks(page) for problem in checks.get(block.language, _unknown)(block)]
 
     def _ask(self, check: str, directory: Path | None = None, **arguments: Any) -> dict[str, Any]:
@@ -85,7 +86,7 @@ class Checker:
         shown = {other.path for other in pages.blocks(block.page)}
         for playbook in parsed["args"]:
             is_ours = playbook.startswith("quorate.kubernetes.") and playbook.rpartition(".")[2] in names.playbooks()
-            if not (is_ours or playbook in shown or (ROOT / playbook).is_file()):
+            if not (is_ours or playbook in shown or (ROOT / playbook.removeprefix(INSTALLED)).is_file()):
                 yield f"there is no playbook {playbook}"
         if not parsed["inventory"]:
             yield "the command has no -i"
@@ -182,6 +183,13 @@ def _ini(block: Block) -> Iterator[str]:
     try:
         configparser.ConfigParser(interpolation=None, allow_no_value=True).read_string(block.text)
     except configparser.Error as error:
+        yield str(error)
+
+
+def _json(block: Block) -> Iterator[str]:
+    try:
+        json.loads(block.text)
+    except ValueError as error:
         yield str(error)
 
 

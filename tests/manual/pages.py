@@ -16,6 +16,8 @@ from pathlib import Path
 from markdown_it import MarkdownIt
 from markdown_it.token import Token
 
+from tests.gate import moved
+
 ROOT = Path(__file__).resolve().parents[2]
 DOCS = ROOT / "docs"
 MARKER = re.compile(r"<!-- *(run|output): *([\w-]+) *-->")
@@ -94,9 +96,13 @@ def blocks(page: Path) -> list[Block]:
 
 
 def for_users() -> list[Path]:
-    """The README and the manual with its reference. architecture.md is for contributors."""
-    pages = {*DOCS.rglob("*.md")} - {DOCS / "architecture.md", *DOCS.glob("site/*")}
+    """The README and the manual with its reference, without forward pages. architecture.md is for contributors."""
+    pages = {*DOCS.rglob("*.md")} - {DOCS / "architecture.md", *DOCS.glob("site/*"), *moved.forwards()}
     return [ROOT / "README.md", *sorted(pages)]
+
+
+def of_roles() -> list[Path]:
+    return sorted(ROOT.glob("roles/*/README.md"))
 
 
 def everything() -> list[Path]:

@@ -90,6 +90,6 @@ def report(
     if {"master", "etcd"} & {*kinds}:
         lines.append(
             "Run the playbooks rotate_ca and rotate_keys. Until then, an attacker who has the CAs and keys controls the cluster: see "
-            "docs/howto/compromised-host.md."
+            "docs/security.md#a-master-or-an-etcd-node-is-compromised."
         )
     return lines

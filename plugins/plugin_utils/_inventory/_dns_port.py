@@ -43,7 +43,7 @@ def with_port(inventory: Inventory, *, source: Callable[[str], str]) -> tuple[In
     problems = [
         Problem(
             what=f"the template of {name} has the port {other}, but CoreDNS listens on {port}, so it would not answer",
-            remedy=f"Write {{{{ {VARIABLE} }}}} for the port there, or set {VARIABLE} to {other}. See docs/howto/network-policies.md",
+            remedy=f"Write {{{{ {VARIABLE} }}}} for the port there, or set {VARIABLE} to {other}. See docs/update.md#defaults-that-only-new-clusters-get",
             hosts=tuple(masters),
         )
         for name, other in fixed.items()

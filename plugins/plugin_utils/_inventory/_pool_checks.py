@@ -71,7 +71,7 @@ def maximum(inventory: Inventory) -> int:
 
 
 def problem(pool: str, what: str, remedy: str = "") -> Problem:
-    return Problem(place=f"pool {show(pool)[1:-1]}", what=what, remedy=remedy or f"Correct {VARIABLE}; see docs/howto/pools.md")
+    return Problem(place=f"pool {show(pool)[1:-1]}", what=what, remedy=remedy or f"Correct {VARIABLE}; see docs/pools.md")
 
 
 def problems(inventory: Inventory) -> Iterator[Problem]:

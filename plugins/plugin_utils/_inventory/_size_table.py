@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the settings that follow the size of a cluster. docs/howto/large-clusters.md is generated from this table."""
+"""Private to quorate.kubernetes: the settings that follow the size of a cluster. docs/reference/sizes.md is generated from this table."""
 
 from __future__ import annotations
 

@@ -30,7 +30,7 @@ MASTER_MEMORY, OTHER_MEMORY = GIBIBYTE, GIBIBYTE // 2
 
 ADVICE = {
     "ALARM NOSPACE": " The database is full, and nobody can write to it. Run the playbook maintain_etcd.",
-    "ALARM CORRUPT": " Its data differs from that of the others. docs/howto/maintain-etcd.md says what to do.",
+    "ALARM CORRUPT": " Its data differs from that of the others. docs/etcd.md#a-member-has-damaged-data-or-the-alarm-corrupt says what to do.",
 }
 """Advice for each problem that etcd reports at C(/health)."""
 
@@ -61,7 +61,7 @@ def findings(observation: Observation, *, kinds: Collection[str], requirements: 
     found += _firewall_and_selinux_problems(observation, firewall_configured=requirements["firewall_configured"])
     found += [
         f"Its {name}.service runs, and is not of this collection, which would replace it. If it is a part of another cluster, do not stop it, and "
-        "read docs/howto/other-installers.md. Otherwise stop and disable it, and rename its data directory."
+        "read docs/comparison.md#migrate-from-kubeadm-or-kubespray. Otherwise stop and disable it, and rename its data directory."
         for name in observation["unmanaged_services"]
         if name in _component_table.on_host(kinds)
     ]
@@ -96,12 +96,12 @@ def _firewall_and_selinux_problems(observation: Observation, *, firewall_configu
     if FIREWALLD in observation["unmanaged_services"] and not firewall_configured:
         yield (
             "Its firewalld would block connections between the hosts. Set node_firewall_networks to the networks of your hosts, such as "
-            "[192.0.2.0/24], or to [] if your own rules allow these connections. See docs/howto/red-hat.md."
+            "[192.0.2.0/24], or to [] if your own rules allow these connections. See docs/hosts.md#open-the-firewall."
         )
     if (observation["contents"].get(SELINUX_ENFORCES) or "").strip() == "1":
         yield (
             "Its SELinux is enforcing, and this collection has no rules for it. Set SELINUX=permissive in /etc/selinux/config, and run "
-            "setenforce 0. See docs/howto/red-hat.md."
+            "setenforce 0. See docs/hosts.md#rhel-rocky-linux-and-almalinux."
         )
 
 
@@ -142,7 +142,7 @@ def warnings(observation: Observation) -> list[str]:
     ]
     # Only before anything is installed, because moving the data later takes more than a setting.
     if etcd and etcd.get("sd_card") and not observation["components"]:
-        found.append("etcd would write to an SD card, which is slow and wears out. Use an SSD, see docs/howto/small-machines.md.")
+        found.append("etcd would write to an SD card, which is slow and wears out. Use an SSD, see docs/hosts.md#raspberry-pi-and-small-machines.")
     if etcd and (trouble := etcd.get("trouble")):
         found.append(f"Its etcd member reports a problem: {trouble}.{ADVICE.get(trouble, '')}")
     return found

@@ -29,7 +29,7 @@ def check_identity(facts: Facts, host: Host, observation: Observation) -> Iterat
     if not facts.restores and etcd and (former := etcd.get("elsewhere")):
         yield Finding(
             f"Its etcd member has its data in {one_line(' and '.join(former))}, where it would no longer look. Restore the former values of "
-            "etcd_data_directory and etcd_log_directory. To move the data, see docs/howto/maintain-etcd.md.",
+            "etcd_data_directory and etcd_log_directory. To move the data, see docs/etcd.md#move-the-etcd-data-to-another-disk.",
             ERROR,
         )
 

@@ -138,7 +138,7 @@ def check_policies(facts: Facts) -> Iterator[Finding]:
     topology, observations = facts.topology, facts.observations
     names = sorted({policy for name in topology["masters"] for policy in policies(observations.get(name, {}))})
     if problem := unenforced(topology, names):
-        yield Finding(f"{problem[0].upper()}{problem[1:]}. See docs/howto/network-policies.md.", WARNING)
+        yield Finding(f"{problem[0].upper()}{problem[1:]}. See docs/network.md#enforce-networkpolicies.", WARNING)
     beginning = [
         name
         for name, one in observations.items()

@@ -84,7 +84,7 @@ def _taken_ports(wanted: Sequence[_ports.Port], observation: Observation) -> Ite
         yield Finding(
             f"Its {'UDP ' * (port.protocol == 'udp')}port {port.number} is in use, but {port.component} needs it. "
             f"'ss -tulpn sport = {port.number}' shows the program. If that is a part of another cluster, do not stop it, and read "
-            "docs/howto/other-installers.md.",
+            "docs/comparison.md#migrate-from-kubeadm-or-kubespray.",
             ERROR,
         )
 
@@ -99,7 +99,7 @@ def _firewall(host: Host, observation: Observation) -> Iterator[Finding]:
         else "Accept all connections from your hosts and from cluster_pod_network there, and set node_firewall_networks: []."
     )
     yield Finding(
-        f"Its firewall {one_line(firewall)} would block connections between the hosts. {remedy} See docs/howto/hosts.md.",
+        f"Its firewall {one_line(firewall)} would block connections between the hosts. {remedy} See docs/hosts.md#open-the-firewall.",
         WARNING if observation["components"] else ERROR,
     )
 

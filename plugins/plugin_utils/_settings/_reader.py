@@ -224,7 +224,7 @@ class Reader:
             return None
         if result is None or (not literal and (too_large := _text_values.size_problem(result.value))):
             host.problems.append(
-                (f"{name} {too_large}", "Look for a mistake in its indentation or its aliases. See docs/howto/inventory.md")
+                (f"{name} {too_large}", "Look for a mistake in its indentation or its aliases. See roles/cluster/README.md#values")
             )
             return None
         if self._again or name in self._unneeded:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the state of a cluster as data for C(status.json), and as text for a terminal.
 
-docs/howto/health.md describes the data. Programs of users read it: add keys, but do not change or remove them.
+roles/status/README.md#the-format-of-statusjson describes the data. Programs of users read it: add keys, but do not change or remove them.
 """
 
 from __future__ import annotations

@@ -20,12 +20,12 @@ argument_specs:
       addons_coredns_replicas:
         description:
           - Number of CoreDNS pods. They are spread over nodes and zones. Their PodDisruptionBudget allows one to be unavailable.
-          - By default two, and more in large clusters. See docs/howto/large-clusters.md.
+          - By default two, and more in large clusters. See docs/reference/sizes.md.
         type: int
       addons_coredns_port:
         description:
           - Port of the CoreDNS pods, which NetworkPolicies have to allow. The Service always has port 53.
-          - By default the port that the cluster was built with, V(53) for a new one. To change it, see docs/howto/network-policies.md.
+          - By default the port that the cluster was built with, V(53) for a new one. To change it, see docs/update.md#defaults-that-only-new-clusters-get.
         type: int
         choices: [53, 1053]
       addons_coredns_image:
@@ -108,7 +108,7 @@ argument_specs:
       addons_files:
         description:
           - Files, directories or patterns with your own manifests, relative to the inventory. They are read as C(kubectl apply -f) reads them.
-          - They may be encrypted with Ansible Vault. See docs/howto/manifests.md.
+          - They may be encrypted with Ansible Vault. See docs/addons.md#apply-your-own-manifests.
         type: list
         elements: path
         default: []

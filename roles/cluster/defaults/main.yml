@@ -19,19 +19,19 @@ cluster_versions: {}
 cluster_pod_network: 10.244.0.0/16
 cluster_service_network: 10.96.0.0/16
 
-# IPv6 pod network, such as fd00:10:244::/52. It makes a new cluster dual-stack. See docs/howto/dual-stack.md.
+# IPv6 pod network, such as fd00:10:244::/52. It makes a new cluster dual-stack. See docs/network.md#use-ipv4-and-ipv6-dual-stack.
 cluster_pod_network_ipv6: ""
 
 # IPv6 Service network in a dual-stack cluster, such as fd00:10:96::/112.
 cluster_service_network_ipv6: ""
 
-# The pod network. With none, you bring a CNI of your own. It cannot change later. See docs/howto/own-cni.md.
+# The pod network. With none, you bring a CNI of your own. It cannot change later. See docs/network.md#use-cilium-calico-or-another-cni.
 cluster_network: flannel
 
 # Whether nodes run kube-proxy. Turn it off only if your own CNI replaces it.
 cluster_kube_proxy: true
 
-# Whether kube-network-policies enforces NetworkPolicies. See docs/howto/network-policies.md.
+# Whether kube-network-policies enforces NetworkPolicies. See docs/network.md#enforce-networkpolicies.
 # With auto it does beside flannel, if all kernels supported it when the cluster was built. It does not in older clusters.
 cluster_network_policy: auto
 
@@ -55,10 +55,10 @@ cluster_state_directory: ""
 cluster_lock_majority: true
 
 # Masters and etcd members that are lost for good. A run then goes on although the inventory lacks them, or although no master can confirm that
-# the inventory and pki are up to date. Set it for one run only. See docs/howto/team.md.
+# the inventory and pki are up to date. Set it for one run only. See docs/team.md.
 cluster_lost_hosts: []
 
-# A directory that rclone reaches, such as BUCKET/production. It keeps the CAs, keys, records and backups of the cluster. See docs/howto/remote.md.
+# A directory that rclone reaches, such as BUCKET/production. It keeps the CAs, keys, records and backups of the cluster. See docs/backup.md#use-backup-storage.
 cluster_remote: ""
 
 # Options of its backend, such as {type: s3, ...}. Without them, cluster_remote is an absolute path, or NAME:PATH of your own rclone.conf.
@@ -81,7 +81,7 @@ cluster_api_local_port: 7443
 # If it is empty, the kubeconfig has the virtual address, or that of a master.
 cluster_api_endpoint: ""
 
-# A free IPv4 address on the link of the masters. keepalived keeps it on one whose API server is ready. See docs/howto/virtual-address.md.
+# A free IPv4 address on the link of the masters. keepalived keeps it on one whose API server is ready. See docs/api-address.md#use-a-virtual-ip-address-vip.
 cluster_api_virtual_address: ""
 
 # Its ID in VRRP, from 1 to 255. With 0 it is the last number of the address.
@@ -103,7 +103,7 @@ cluster_allow_even_etcd: false
 # Keep them outside the inventory directory, because Ansible would read them as inventory.
 cluster_hooks: {}
 
-# Files on the control node to which site --check and upgrade --check write their plan. See docs/howto/pipelines.md.
+# Files on the control node to which site --check and upgrade --check write their plan. See docs/team.md#plan-and-apply-in-a-pipeline.
 cluster_plan_json: ""
 cluster_plan_markdown: ""
 
@@ -116,7 +116,7 @@ cluster_plan_approved: ""
 # external, if a cloud controller manager looks after the nodes. Its manifests belong into addons_cloud_files.
 cluster_cloud_provider: none
 
-# Pools of workers that join by themselves, by name, such as {web: {network: 10.0.1.0/24, maximum: 20}}. See docs/howto/pools.md.
+# Pools of workers that join by themselves, by name, such as {web: {network: 10.0.1.0/24, maximum: 20}}. See docs/pools.md.
 cluster_pools: {}
 
 # Patterns of groups that look like a misspelt group of the collection, but are something else.

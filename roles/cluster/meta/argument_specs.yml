@@ -29,13 +29,13 @@ argument_specs:
       cluster_pod_network:
         description:
           - IPv4 network of the pods. Each node gets a /24 of it.
-          - Without this variable a new cluster gets 10.244.0.0/14, which has room for 1,024 nodes, unless that conflicts with the inventory.
-            The default shown is that of older clusters.
+          - A new cluster gets 10.244.0.0/14, which has room for 1,024 nodes, or 10.244.0.0/16 if that conflicts with the inventory.
+            A running cluster keeps the network that it was built with.
         type: str
         default: 10.244.0.0/16
       cluster_size:
         description:
-          - The number of nodes that the settings are chosen for. See docs/howto/large-clusters.md.
+          - The number of nodes that the settings are chosen for. See docs/large-clusters.md.
           - With V(0) it is the largest number that the inventory has had, with the maximum of its pools.
         type: int
         default: 0
@@ -47,7 +47,8 @@ argument_specs:
         default: ''
       cluster_remote:
         description:
-          - A directory that rclone reaches, such as C(BUCKET/production). It keeps the CAs, keys, records and backups of the cluster. See docs/howto/remote.md.
+          - A directory that rclone reaches, such as C(BUCKET/production). It keeps the CAs, keys, records and backups of the cluster.
+            See docs/backup.md#use-backup-storage.
           - V(none) turns it off. An empty value from an expression or from C(-e) is refused.
         type: str
         default: ''
@@ -80,20 +81,21 @@ argument_specs:
         description:
           - Masters and etcd members that are lost for good. Set it for one run only.
           - A run then goes on although the inventory lacks them, or although no master can confirm that the inventory and C(pki) are up to date.
-            See docs/howto/team.md.
+            See docs/team.md.
         type: list
         elements: str
         default: []
       cluster_lock_majority:
         description:
           - Whether a run restarts etcd members and API servers only while it holds the run lock on a majority of the masters and members.
-          - Turn it off for one run, if most of them are unreachable and no other run is at work. See docs/howto/team.md.
+          - Turn it off for one run, if most of them are unreachable and no other run is at work. See docs/team.md.
         type: bool
         default: true
       cluster_events_store:
         description:
           - Where Events are stored. V(shared) is the etcd of all other objects. V(separate) is a second etcd on the same hosts.
-          - With V(auto) the size of the cluster decides, unless C(pki/scale.json) lacks C(events_by_size). See docs/howto/events-etcd.md.
+          - With V(auto) the size of the cluster decides, unless C(pki/scale.json) lacks C(events_by_size).
+            See docs/large-clusters.md#store-events-in-a-separate-etcd.
         type: str
         choices: [auto, shared, separate]
         default: auto
@@ -134,7 +136,8 @@ argument_specs:
         default: false
       cluster_hooks:
         description:
-          - Tasks files of yours that playbooks run before and after their own steps, by the name of the hook. The page docs/howto/hooks.md explains them.
+          - Tasks files of yours that playbooks run before and after their own steps, by the name of the hook.
+            The page docs/team.md#run-your-own-tasks-with-hooks explains them.
           - The names are C(before_run), C(after_run), C(before_upgrade), C(after_upgrade), C(before_host), C(after_host), C(before_drain),
             C(after_drain) and C(new_spare).
         type: dict
@@ -170,7 +173,7 @@ argument_specs:
       cluster_plan_json:
         description:
           - File on the control node to which C(site --check) and C(upgrade --check) write their plan as JSON. Empty for none.
-          - The page docs/howto/pipelines.md explains it.
+          - The page docs/team.md#plan-and-apply-in-a-pipeline explains it.
         type: path
         default: ''
       cluster_plan_markdown:
@@ -193,14 +196,14 @@ argument_specs:
       cluster_cloud_provider:
         description:
           - With V(external), a cloud controller manager gives each node its provider ID, zone and addresses, and deletes the Nodes of machines
-            that are gone. The page docs/howto/cloud.md explains it.
+            that are gone. The page docs/pools.md#install-a-cloud-controller-manager explains it.
         type: str
         choices: [none, external]
         default: none
       cluster_pools:
         description:
           - Pools of workers that join by themselves, by name. Each has C(network) and C(maximum), and may have C(names), C(labels), C(taints),
-            C(architectures), C(name_command), C(token_version) and C(settings). The page docs/howto/pools.md explains them.
+            C(architectures), C(name_command), C(token_version) and C(settings). The page docs/pools.md explains them.
         type: dict
         default: {}
       cluster_foreign_groups:
@@ -216,7 +219,7 @@ argument_specs:
           - node_exporter_*
       cluster_pod_network_ipv6:
         description:
-          - IPv6 pod network, such as fd00:10:244::/52. It makes a new cluster dual-stack. See docs/howto/dual-stack.md.
+          - IPv6 pod network, such as fd00:10:244::/52. It makes a new cluster dual-stack. See docs/network.md#use-ipv4-and-ipv6-dual-stack.
         type: str
         default: ""
       cluster_service_network_ipv6:
@@ -226,7 +229,7 @@ argument_specs:
         default: ""
       cluster_network:
         description:
-          - The pod network. With none, you bring a CNI of your own. It cannot change later. See docs/howto/own-cni.md.
+          - The pod network. With none, you bring a CNI of your own. It cannot change later. See docs/network.md#use-cilium-calico-or-another-cni.
         type: str
         choices: [flannel, none]
         default: flannel
@@ -237,7 +240,7 @@ argument_specs:
         default: true
       cluster_network_policy:
         description:
-          - Whether kube-network-policies enforces NetworkPolicies. See docs/howto/network-policies.md.
+          - Whether kube-network-policies enforces NetworkPolicies. See docs/network.md#enforce-networkpolicies.
           - With auto it does beside flannel, if all kernels supported it when the cluster was built. It does not in older clusters.
           - An empty value is refused.
         type: str
@@ -258,7 +261,8 @@ argument_specs:
         default: auto
       cluster_api_virtual_address:
         description:
-          - A free IPv4 address on the link of the masters. keepalived keeps it on one whose API server is ready. See docs/howto/virtual-address.md.
+          - A free IPv4 address on the link of the masters. keepalived keeps it on one whose API server is ready.
+            See docs/api-address.md#use-a-virtual-ip-address-vip.
         type: str
         default: ""
       cluster_api_virtual_router_id:

@@ -15,13 +15,13 @@ argument_specs:
       etcd_data_directory:
         description:
           - Data directory.
-          - To change it, move the data of one member after the other, as docs/howto/maintain-etcd.md describes.
+          - To change it, move the data of one member after the other, as docs/etcd.md#move-the-etcd-data-to-another-disk describes.
         type: path
         default: /var/lib/etcd
       etcd_log_directory:
         description:
           - Directory of the write-ahead log, for example the mount point of a faster disk. Only etcd may use it. By default the log is with the data.
-          - To change it, move the data of one member after the other, as docs/howto/maintain-etcd.md describes.
+          - To change it, move the data of one member after the other, as docs/etcd.md#move-the-etcd-data-to-another-disk describes.
           - A snapshot can be restored only if it is empty.
         type: str
         default: ''
@@ -29,7 +29,7 @@ argument_specs:
         description:
           - Maximum size of the database, in bytes. etcd recommends at most 8 GiB.
           - You can raise it while the database is full. The playbook maintain_etcd then disarms the alarm.
-          - By default 2 GiB, and more in large clusters. See docs/howto/large-clusters.md.
+          - By default 2 GiB, and more in large clusters. See docs/reference/sizes.md.
         type: int
       etcd_flags:
         description:

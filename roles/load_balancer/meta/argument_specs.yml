@@ -27,7 +27,7 @@ argument_specs:
       load_balancer_check_interval:
         description:
           - Milliseconds between two health checks of an API server.
-          - By default V(1000), and more in large clusters, because every node checks. See docs/howto/large-clusters.md.
+          - By default V(1000), and more in large clusters, because every node checks. See docs/reference/sizes.md.
         type: int
       load_balancer_keepalived_config_template:
         description:

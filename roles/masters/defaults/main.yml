@@ -31,7 +31,7 @@ masters_pod_security_level: baseline
 masters_pod_security_exempt_namespaces:
   - kube-system
 
-# Resources that are encrypted in etcd. A change applies to new objects. For existing ones, see docs/howto/replace-keys.md.
+# Resources that are encrypted in etcd. A change applies to new objects. For existing ones, see roles/rotate/README.md#change-which-resources-are-encrypted.
 masters_encrypted_resources:
   - secrets
 

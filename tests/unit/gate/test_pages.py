@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from tests.gate import pages
+from tests.gate import pages, variable_page
 
 SPECS: dict[str, Any] = {
     "main": {
@@ -66,3 +66,23 @@ def test_modules_are_listed_by_their_fragment() -> None:
     ]
     text = pages.with_modules(f"{pages.MODULES}\n| --- | --- |\n| `gone` | |\n\n{pages.INTERNAL_MODULES}\n| --- | --- |\n", modules)
     assert [table.splitlines()[2:] for table in text.split("\n\n")] == [["| `alone` | Work alone |"], ["| `step` | Be a step |"]]
+
+
+def test_addresses_become_links() -> None:
+    text = pages.linked("See docs/reference/ports.md#metrics. Copy `docs/alerts.md`.", directory=pages.ROOT / "roles/node")
+    assert text == "See [Ports](../../docs/reference/ports.md#metrics). Copy `docs/alerts.md`."
+
+
+def test_playbook_is_described_by_its_comment() -> None:
+    comment = "---\n# Runs the playbook heal: ansible-playbook a.b\n# More.\n# Usual variables: a_b, c\n"
+    assert pages.playbook_row("x", f"{comment}# Manual: docs/etcd.md#y\n") == "| [`x`](../etcd.md#y) | Runs `heal`. | `a_b`, `c` |"
+    with pytest.raises(ValueError, match="Manual:"):
+        pages.playbook_row("x", comment)
+
+
+def test_page_of_variables_refuses_unknown_and_unplaced_names() -> None:
+    rows = pages.variable_rows(sorted(pages.ROOT.glob("roles/*")))
+    with pytest.raises(ValueError, match=r"do not exist: node_labels$"):
+        variable_page.page({name: row for name, row in rows.items() if name != "node_labels"})
+    with pytest.raises(ValueError, match=r"SUBJECTS .*: cluster_colour$"):
+        variable_page.page({**rows, "cluster_colour": ""})

@@ -22,7 +22,7 @@ def fenced(language, text):
     return f"```{language}\n{text}\n```\n"
 
 
-@pytest.mark.parametrize("page", pages.for_users(), ids=pages.label)
+@pytest.mark.parametrize("page", [*pages.for_users(), *pages.of_roles()], ids=pages.label)
 def test_examples_are_valid(page, checker):
     problems = checker.problems(page)
     assert not problems, "\n".join(problems)
@@ -58,6 +58,7 @@ def test_output_is_filled_in():
         ("yaml", "cluster_version: 1.37.1", "must be a comment with a path"),
         ("yaml", "# group_vars/all.yml\ncluster_version: 1.37.1", "must be a comment with a path"),
         ("ini", "# ansible.cfg\nforks = 50", "no section headers"),
+        ("json", "{a: 1}", "double quotes"),
         ("text", "HEALTHY", "output needs"),
         ("", "kubectl get nodes", "no test reads"),
     ],

@@ -6,7 +6,7 @@ import pytest
 
 from tests.manual import messages, pages
 
-PAGES = [*pages.for_users(), *sorted(pages.ROOT.glob("roles/*/README.md")), pages.ROOT / "SECURITY.md"]
+PAGES = [*pages.for_users(), *pages.of_roles(), pages.ROOT / "SECURITY.md"]
 
 
 @pytest.mark.parametrize("page", PAGES, ids=pages.label)

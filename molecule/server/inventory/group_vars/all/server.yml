@@ -11,6 +11,6 @@ workers_kube_proxy_config: {}
 container_runtime_config: {}
 node_modules: [overlay, br_netfilter, vxlan]
 
-# As in docs/howto/small-machines.md, because an emulated processor is slow.
+# As in docs/hosts.md#raspberry-pi-and-small-machines, because an emulated processor is slow.
 workers_ready_timeout: 240
 ansible_ssh_timeout: 60

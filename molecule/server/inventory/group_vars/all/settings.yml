@@ -1,7 +1,7 @@
 ---
 # Ansible reads this file after server.yml, because it sorts the files by name.
 
-# As in docs/howto/small-machines.md.
+# As in docs/hosts.md#raspberry-pi-and-small-machines.
 etcd_ready_timeout: 180
 masters_ready_timeout: 180
 
@@ -10,10 +10,11 @@ load_balancer_check_interval: 10000
 masters_controller_manager_flags: {leader-elect-lease-duration: 90s, leader-elect-renew-deadline: 80s}
 masters_scheduler_config: {leaderElection: {leaseDuration: 90s, renewDeadline: 80s}}
 
-# As in docs/howto/encrypt-pods.md.
+# As in docs/network.md#encrypt-the-traffic-between-nodes.
 flannel_backend: {Type: wireguard}
 
-# As in docs/howto/registry.md. No server has the name registry.invalid, so only the mirror has its images. conftest.py runs the mirror.
+# As in docs/downloads.md#use-a-private-registry-or-a-registry-mirror. No server has the name registry.invalid, so only the mirror has its images.
+# conftest.py runs the mirror.
 artifacts_images: registry
 container_runtime_registries:
   registry.invalid:

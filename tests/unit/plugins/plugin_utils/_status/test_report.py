@@ -63,7 +63,7 @@ def test_problems_come_with_commands() -> None:
 
 
 def test_data_is_stable() -> None:
-    """Programs of users read status.json. docs/howto/health.md lists its keys."""
+    """Programs of users read status.json. roles/status/README.md#the-format-of-statusjson lists its keys."""
     report = json.loads(json.dumps(_report.data(facts(**BROKEN)), allow_nan=False))
     assert report["state"] == "broken"
     assert report["findings"][0] == {
