@@ -10,8 +10,12 @@ import sys
 import tarfile
 
 import pytest
+import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RunMemory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver
 from tests.cluster import registry
 from tests.cluster.upstream import IMAGES, Tunnel, Upstream, archive, sha256
 from tests.manual import pages
@@ -122,10 +126,28 @@ def stored(folder):
     return {str(path.relative_to(folder / "artifacts")) for path in folder.glob("artifacts/**/*") if path.is_file()}
 
 
-def test_fills_the_directory(servers, tmp_path):
+def found_by_a_run(folder, **source):
+    """The files that a run finds and verifies for a host with all roles."""
+    kinds = frozenset(["master", "etcd", "node", "containerd", "network_policy"])
+    target = _plan.Target(kinds=kinds, versions=VERSIONS, architecture="arm64", destination="/opt/quorate", images=True)
+    wanted = _plan.expand(_component_table.artifacts(), target)
+    own = folder / source["source"]
+    own.mkdir()
+    checksums = shutil.copy(folder / "inventory/artifacts.lock.txt", own)
+    settings = {"directory": "", "mirror": "", "delivery": "push", "accept_unpinned": [], "digests": folder / "collection" / DIGESTS}
+    settings.update(source, cache=str(own / "cache"), lock_file=checksums)
+    resolver = Resolver(settings, check=False, progress=print, memory=RunMemory(str(own), host="m1"))
+    return {entry.artifact.key for entry in resolver.resolve(wanted, everything=wanted, observed={})}
+
+
+def test_fills_the_directory(servers, tmp_path, monkeypatch):
     publish(servers, ARCHITECTURES)
     playbook = with_digests_of(servers, tmp_path / "collection")
 
+    code, output = download(playbook, servers, tmp_path, cluster_versions=UNPINNED)
+    assert code == 0, output
+
+    # A second run adds to the directory.
     code, output = download(playbook, servers, tmp_path, cluster_versions=UNPINNED, architectures="amd64,arm64")
 
     assert code == 0, output
@@ -143,6 +165,19 @@ def test_fills_the_directory(servers, tmp_path):
         (manifest,) = json.load(image.extractfile("manifest.json"))
         assert manifest["RepoTags"] == [f"{IMAGES}/coredns/coredns:v1.14.0"]
         assert json.load(image.extractfile(manifest["Config"]))["architecture"] == "arm64"
+
+    expected = {name for name in stored(tmp_path) if "/arm64/" in name}
+    assert found_by_a_run(tmp_path, source="directory", directory=str(tmp_path / "artifacts")) == expected
+
+    # The proxy has a certificate for this name, so it also stands in for a mirror.
+    servers.files.update({f"{IMAGES}/mirror/{name}": (tmp_path / "artifacts" / name).read_bytes() for name in expected})
+    for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
+        monkeypatch.delenv(name)
+    monkeypatch.setenv("https_proxy", servers.url)
+    monkeypatch.setenv("SSL_CERT_FILE", str(servers.certificate))
+    (shown,) = [yaml.safe_load(block.text) for block in pages.blocks(pages.DOCS / "downloads.md") if "artifacts_mirror:" in block.text]
+    mirror = {"source": "mirror", "mirror": f"https://{IMAGES}/mirror", "accept_unpinned": shown["artifacts_accept_unpinned"]}
+    assert found_by_a_run(tmp_path, **mirror) == expected
 
 
 def test_refuses_binaries_with_other_checksums(servers, tmp_path):
