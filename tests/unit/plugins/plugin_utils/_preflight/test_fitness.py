@@ -80,7 +80,9 @@ def test_suitable_hosts(observation: dict[str, Any]) -> None:
             fit_host_except(platform={"architecture": "s390x", "python": "3.11.2"}), ["s390x", "amd64 and arm64"], id="architecture"
         ),
         pytest.param(
-            fit_host_except(unmanaged_services=["firewalld"]), ["firewalld", "node_firewall_networks", "red-hat.md"], id="firewall"
+            fit_host_except(unmanaged_services=["firewalld"]),
+            ["firewalld", "node_firewall_networks", "hosts.md#open-the-firewall"],
+            id="firewall",
         ),
         pytest.param(fit_host_except(contents={"/sys/fs/selinux/enforce": "1"}), ["SELINUX=permissive", "setenforce 0"], id="SELinux"),
         pytest.param(python("3.8.10"), ["3.8.10", "install Python 3.9"], id="old Python"),
