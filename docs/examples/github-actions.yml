@@ -1,7 +1,7 @@
 ---
 # .github/workflows/cluster.yml: a plan for each push, and a job that applies it.
 # Give the environment "cluster" required reviewers. They read the plan in the summary of the workflow.
-# The runner needs Ansible, the collection, the SSH key, and rclone if you use backup storage.
+# The runner needs Ansible, the collection, the SSH key, all hosts in known_hosts, and rclone if you use backup storage.
 # Put your vault password into a file that ANSIBLE_VAULT_PASSWORD_FILE names.
 "on":
   push:

@@ -60,7 +60,8 @@ class Checker:
         self._process.communicate()
 
     def problems(self, page: Path) -> list[str]:
-        checks = {"sh": self._script, "yaml": self._yaml, "text": _output, "ini": _ini, "json": _json, "haproxy": _named, "hcl": _named}
+        checks = {"sh": self._script, "yaml": self._yaml, "text": _output, "ini": _ini, "json": _json}
+        checks |= dict.fromkeys(("gitignore", "haproxy", "hcl"), _named)
         return [f"{block}: {problem}" for block in pages.blocks(page) for problem in checks.get(block.language, _unknown)(block)]
 
     def _ask(self, check: str, directory: Path | None = None, **arguments: Any) -> dict[str, Any]:

@@ -241,7 +241,8 @@ argument_specs:
       cluster_network_policy:
         description:
           - Whether kube-network-policies enforces NetworkPolicies. See docs/network.md#enforce-networkpolicies.
-          - With auto it does beside flannel, if all kernels supported it when the cluster was built. It does not in older clusters.
+          - With auto it does beside flannel, if all kernels supported it when the cluster was built.
+          - An update of the collection does not turn it on. See docs/update.md#defaults-that-only-new-clusters-get.
           - An empty value is refused.
         type: str
         choices: [auto, enforce, external, none]
@@ -255,7 +256,8 @@ argument_specs:
       cluster_etcd_preference:
         description:
           - With local, an API server prefers the etcd member on its own host. With none it uses all members in turn.
-          - With auto it is local, except in older clusters and without cluster_api_balanced. A flag etcd-servers of your own always wins.
+          - With auto it is local, except without cluster_api_balanced. A flag etcd-servers of your own always wins.
+          - An update of the collection does not change what auto means. See docs/update.md#defaults-that-only-new-clusters-get.
         type: str
         choices: [auto, local, none]
         default: auto

@@ -38,7 +38,8 @@ argument_specs:
       workers_kube_proxy_mode:
         description:
           - kube-proxy mode.
-          - V(auto) is V(nftables) if all kernels supported it when the cluster was built. Older clusters have V(iptables).
+          - V(auto) is V(nftables) if all kernels supported it when the cluster was built.
+          - An update of the collection does not change the mode. See docs/update.md#defaults-that-only-new-clusters-get.
         type: str
         choices:
           - auto
