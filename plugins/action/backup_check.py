@@ -32,7 +32,7 @@ NOT_FETCHED = (
     "as a backup."
 )
 LOCKED = (
-    "The snapshot {snapshot} is no good backup: {archive} lacks the key {name}, which encrypts its {resources}. {problems}No snapshot was sent. Put "
+    "The snapshot {snapshot} is not a usable backup: {archive} lacks the key {name}, which encrypts its {resources}. {problems}No snapshot was sent. Put "
     "that key into encryption/former.json of pki. If it is lost, delete or replace these objects. Then run backup again."
 )
 FOREIGN = "The snapshot has values that the provider {provider} encrypts. Its key {name} is not in pki, so keep that safe yourself."

@@ -131,11 +131,11 @@ class ActionModule(_host_action.HostAction):
             if not first:
                 first = answer
                 self._display.display(
-                    f"{host} has a lock of {answer.holder}. If that run has died, it ends within {_claim.LIFE_SECONDS} s."
+                    f"{host} has a lock of {answer.holder}. If that run has died, its lock expires within {_claim.LIFE_SECONDS} s."
                 )
             elif answer != first or time.monotonic() > end:
                 raise _base.Refused(
-                    f"Another run is at work on this cluster: {answer.holder} (as {host} says). Wait for it, or end it, and run again. "
+                    f"Another run is at work on this cluster: {answer.holder} (as {host} says). Wait for that run or stop it, and then run again. "
                     "Nothing was changed."
                 )
             time.sleep(1)

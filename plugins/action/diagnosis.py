@@ -37,7 +37,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 STATE = "diagnosis"
 PLAN_RESULTS = ("__diagnose_survey", "__pki_checked", "__diagnose_alike", "__diagnose_changes")
 """The results of the tasks that make the plan, in their order."""
-ADVICE = "Known secrets and all that looks like one are taken out. It has names and addresses: read it before you publish it."
+ADVICE = "Known secrets, and anything that looks like a secret, are redacted. It contains host names and addresses, so review it before you share it."
 
 
 class Diagnosis:

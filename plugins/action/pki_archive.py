@@ -31,7 +31,7 @@ NO_PASSPHRASE = (
     "the directory yourself. Without its encryption keys, nobody can read the Secrets in a snapshot."
 )
 INCOMPLETE = (
-    "{path} is no good backup, because pki lacks {missing}. No archive was deleted. Bring the files back, and run the playbook backup."
+    "{path} is not a usable backup, because pki lacks {missing}. No archive was deleted. Bring the files back, and run the playbook backup."
 )
 NOT_OPENED = (
     "{folder} has old archives that this passphrase does not open: {names}. They are kept, because they may have the only keys of a snapshot. "

@@ -91,8 +91,8 @@ class ActionModule(_base.LocalAction):
         older = [*_older_keys(backups.pki_directory, search, own_keys), *_older_authority(store, plan), *_older_tokens(pools, plan)]
         if older and not arguments["older_keys"]:
             raise _snapshot.SnapshotError(
-                f"This checkout is older than the snapshot, so CAs, keys or tokens that were dropped could return. {' '.join(older)} Bring back the "
-                "newest pki and inventory first. To use these on purpose, add -e restore_older_keys=true"
+                f"This checkout is older than the snapshot, so CAs, keys or tokens that were dropped could return. {' '.join(older)} Get the newest "
+                "pki directory and inventory first. To use the older ones on purpose, add -e restore_older_keys=true"
             )
         notes = [*(f"This checkout is older than the snapshot. {reason}" for reason in older), *_restore_report.steps(plan, search)]
         if is_own and needs:

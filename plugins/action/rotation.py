@@ -45,14 +45,14 @@ ARGUMENT_SPEC: dict[str, Any] = {
 }
 
 UNLINKED = (
-    "The new CA is not used yet, because the old Kubernetes CA has not signed it: it may not, or its key is not here. So from now on, API servers would be "
-    "rejected by everybody who knows only the old CA. Restart all workloads that use the API, write new kubeconfigs for all users, and run this playbook again "
+    "The new CA is not used yet, because the old Kubernetes CA has not signed it: it is not allowed to sign CAs, or its key is not here. Clients that trust "
+    "only the old CA would reject the API servers. Restart all workloads that use the API, write new kubeconfigs for all users, and run this playbook again "
     "with -e rotate_ignore_outdated_clients=true"
 )
 
 RENEW_TOKENS = (
     "To replace the token in such a Secret, run kubectl patch secret NAME --namespace=NAMESPACE --type=json "
-    """--patch='[{"op": "remove", "path": "/data/token"}]' and give the new token to the programs that use it."""
+    """--patch='[{"op": "remove", "path": "/data/token"}]' and give the new token to its clients."""
 )
 
 
@@ -187,7 +187,7 @@ def _old_tokens(tokens: Mapping[str, Any], *, seconds: float, age: float) -> tup
     """
     secrets = tokens.get("secrets", [])
     if seconds <= 0:
-        warning = f"The old key for tokens is refused now. These Secrets have tokens that it signed: {', '.join(secrets)}. {RENEW_TOKENS}"
+        warning = f"The old service account signing key is refused now. These Secrets have tokens that it signed: {', '.join(secrets)}. {RENEW_TOKENS}"
         return "", [warning] if secrets else []
     if not tokens:
         raise _authority.AuthorityError(_not_read("which tokens it signed", "service_account_tokens_info", "rotate_tokens"))
@@ -212,7 +212,8 @@ def _postponed(seconds: float, secrets: Iterable[str]) -> str:
     if not reasons:
         return ""
     return (
-        f"The old key for tokens is still accepted, because {', and '.join(reasons)}. {' '.join(todo)} After that, run the playbook rotate_keys with "
+        f"The old service account signing key is still accepted, because {', and '.join(reasons)}. {' '.join(todo)} After that, run the "
+        "playbook rotate_keys with "
         "-e rotate_only=service_account, which refuses the old key. To refuse it at once, add -e rotate_token_seconds=0"
     )
 

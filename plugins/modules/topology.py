@@ -364,7 +364,7 @@ failure:
           description: What is wrong, and why.
           returned: failure
           type: str
-          sample: "4 etcd members tolerate the loss of 1. So does a cluster of 3, which has one member less that can fail"
+          sample: "4 etcd members tolerate the loss of 1. So does a cluster of 3, so the extra member adds no fault tolerance"
         remedy:
           description: What to do.
           returned: failure

@@ -260,7 +260,7 @@ def _health_of(member: Member, answers: dict[tuple[str, str], _http.Answer], sta
 def _without_corrupt(health: dict[int, Health], alarms: Sequence[Alarm]) -> dict[int, Health]:
     """Mark members with a CORRUPT alarm as not ready, although they answer."""
     corrupt = {alarm.member for alarm in alarms if alarm.kind == CORRUPT}
-    cause = "its data differs from that of the others, says an alarm"
+    cause = "it has the alarm CORRUPT: its data differs from that of the others"
     return {
         identity: dataclasses.replace(one, ready=False, cause=cause) if identity in corrupt else one for identity, one in health.items()
     }

@@ -131,7 +131,7 @@ def refuse_corruption(cluster: Cluster) -> None:
     if any(alarm.kind == CORRUPT and alarm.member == UNKNOWN_MEMBER for alarm in cluster.alarms):
         raise MaintenanceRefused(
             "The data of the members differ, and etcd cannot tell whose is right (alarm CORRUPT). Nothing is touched. Keep copies of all data directories as "
-            "evidence, and restore an older snapshot. Or, if you know which member is wrong, remove it and end the alarm with 'etcdctl alarm disarm'."
+            "evidence, and restore an older snapshot. Or, if you know which member is wrong, remove it and disarm the alarm with 'etcdctl alarm disarm'."
         )
 
 

@@ -98,7 +98,7 @@ def may_restart(peers: Sequence[Peer], name: str, *, alarms: Sequence[str] = (),
             return Decision(
                 True, after, f"{name} may be stopped: the cluster is down during the restart, which was accepted. {_voter_health(peers)}."
             )
-        reason = f"{_voter_health(peers)}, so the cluster is down while {name} is. Accept the down time explicitly, or add members first"
+        reason = f"{_voter_health(peers)}, so the cluster is down while {name} is. Accept the downtime explicitly, or add members first"
     else:
         reason = f"{_voter_health(peers)}; without {name} {_remaining(healthy_without)}. {_bring_back(voter for voter in voters if voter is not peer)}"
     return Decision(False, after, f"{name} may not be stopped: {reason}.")
@@ -152,7 +152,7 @@ def may_add(peers: Sequence[Peer], name: str) -> Decision:
             False, after, f"{name} may not be added: {_names(learners)} is still a learner, and only one member changes at a time."
         )
     return Decision(
-        True, after, f"{name} may be added: {_voter_health(peers)}. It joins without a vote and gets one when it has caught up."
+        True, after, f"{name} may be added: {_voter_health(peers)}. It joins as a learner, and is promoted when it has caught up."
     )
 
 

@@ -94,10 +94,18 @@ def _verdict(pod: Mapping[str, Any], options: Options, daemon_sets: frozenset[tu
         return REFUSE, f"the DaemonSet {owner['name']} would recreate it at once; set ignore_daemonsets"
     if (not owner or owner.get("kind") == "DaemonSet") and not options.force:
         lack = f"its DaemonSet {owner['name']} is gone" if owner else "it has no controller"
-        return REFUSE, f"{lack}, so nothing would recreate it; set force to delete it"
+        return (
+            REFUSE,
+            f"{lack}, so nothing would recreate it; "
+            "to delete it, set workers_drain_unmanaged (remove_drain_unmanaged for the playbook remove, force for the module)",
+        )
     volumes = [volume["name"] for volume in (pod.get("spec") or {}).get("volumes") or [] if "emptyDir" in volume]
     if volumes and not options.delete_emptydir_data:
-        return REFUSE, f"its emptyDir volumes ({', '.join(volumes)}) would be lost; set delete_emptydir_data to accept that"
+        return (
+            REFUSE,
+            f"its emptyDir volumes ({', '.join(volumes)}) would be lost; "
+            "to accept that, set workers_drain_emptydir (remove_drain_emptydir for the playbook remove, delete_emptydir_data for the module)",
+        )
     return EVICT, ""
 
 

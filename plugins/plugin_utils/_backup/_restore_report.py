@@ -23,9 +23,9 @@ def steps(plan: _restore_plan.Plan, search: _keys.Search) -> Iterator[str]:
         places = "".join(f" The key {show_name(name)} of the snapshot is in {place}." for name, place in search.places.items())
         yield f"The run encrypts {_count(plan.encrypted)} with the current key.{places}"
     if plan.outdated:
-        yield f"These have a CA or token that the cluster has dropped. They get the current one, or stay deleted: {_names(plan.outdated)}."
+        yield f"These objects contain a CA or token that the cluster has dropped. They get the current one, or stay deleted: {_names(plan.outdated)}."
     if plan.renewed:
-        yield f"These get a new token, because a dropped key has signed theirs. Give it to the programs that use them: {_names(plan.renewed)}."
+        yield f"These Secrets get a new token, because a dropped key signed the old one. Update the clients that use them: {_names(plan.renewed)}."
     for name, paths in plan.unreadable.items():
         yield f"LOST FOR GOOD, because the key {show_name(name)} is lost: {_by_resource(paths)}. The cluster will not have {_names(paths)}."
 
@@ -46,7 +46,7 @@ def missing_keys(unreadable: Mapping[str, Sequence[str]], search: _keys.Search, 
         )
     names = ",".join(map(show_name, unreadable))
     lines += [
-        "Put an archive (*.pki.vault) of that time or a later one beside the snapshot, and set its pki_archive_passphrase. Or choose another snapshot.",
+        "Put a key archive (*.pki.vault) from that time or later beside the snapshot, and set its pki_archive_passphrase. Or choose another snapshot.",
         f"If the keys are lost for good, nobody can read these values. To restore everything else, add -e restore_lost_keys={names}",
     ]
     return "\n".join(lines)

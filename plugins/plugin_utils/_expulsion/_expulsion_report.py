@@ -69,7 +69,7 @@ def report(
     names, rotate = ", ".join(hosts), to_rotate(kinds, exposed)
     lines = [
         f"Switch off {names}, and do not use the disks again. If you cannot switch off a host, block it in the network.",
-        f"The API servers refuse {names} until all certificates have ended. {FILE} beside the inventory says so: keep that file with the inventory.",
+        f"The API servers refuse {names} until all certificates have expired. {FILE} beside the inventory says so: keep that file with the inventory.",
     ]
     if unreachable_masters:
         lines.append(

@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._mod
 PRIVATE_DNS_NAME = re.compile(r"ip(-\d+){4}\.[a-z0-9-]+\.compute\.internal")
 
 WHAT = f"a node name has at most {NAME_LENGTH} characters, and the cloud controller manager of AWS cannot find a shortened private DNS name"
-REMEDY = "Name the host by its instance ID, such as i-0123456789abcdef0, and keep the DNS name as ansible_host"
+REMEDY = "Name the host after its instance ID, such as i-0123456789abcdef0, and keep the DNS name as ansible_host"
 
 
 def problems(inventory: Inventory) -> Iterator[Problem]:

@@ -152,7 +152,7 @@ def _network_problems(inventory: Inventory) -> Iterator[Problem]:
         if parsed is None:
             remedy = f"Give it the IPv4 network only. For dual stack, set {name}_ipv6 too" if ":" in text else ""
             yield _problem(
-                name, reason=f"{show(text)} is no IPv4 network such as 10.244.0.0/16 (no bits set beyond the prefix)", remedy=remedy
+                name, reason=f"{show(text)} is no IPv4 network such as 10.244.0.0/16 (the host bits must be zero)", remedy=remedy
             )
         else:
             found[name] = parsed
@@ -169,13 +169,13 @@ def _network_problems(inventory: Inventory) -> Iterator[Problem]:
                 "cluster_pod_network",
                 reason=f"{pods} has room for {subnets.room} nodes, each of which gets a /{subnets.prefix} of it, but there are {nodes}"
                 + (" with the maximum of all pools" if nodes > len(inventory.nodes) else ""),
-                remedy=f"Choose a larger network, or smaller shares with {subnets.setting}",
+                remedy=f"Choose a larger network, or smaller node subnets with {subnets.setting}",
             )
     if len(found) == 2 and found["cluster_pod_network"].overlaps(found["cluster_service_network"]):
         yield _problem(
             "cluster_pod_network",
             reason=f"{found['cluster_pod_network']} overlaps cluster_service_network {services}",
-            remedy="Choose two networks apart from each other, in group_vars/all.yml",
+            remedy="Choose two networks that do not overlap, in group_vars/all.yml",
         )
     for name, parsed in found.items():
         inside = [host for host in inventory.hosts if (place := address(inventory.address(host))) and place in parsed]

@@ -47,7 +47,7 @@ def problem(name: str, value: Any, *, spec: Spec, is_literal: bool) -> tuple[str
         )
     if is_empty(value):
         if says(spec, REFUSED) or (says(spec, REFUSED_UNLESS_LITERAL) and not is_literal):
-            what = f"{name} is empty, as from an environment variable that is not set. An empty value never turns a guard off"
+            what = f"{name} is empty, as from an environment variable that is not set. An empty value never disables a safety check"
             return what, _remedy(name, spec)
     elif isinstance(value, str) and not choices and not is_off(value, spec) and value in _words_for_null(spec):
         return f"{name} is the text {show(value)}, which would be taken literally", _remedy(name, spec)

@@ -92,6 +92,6 @@ def problems(hosts: Collection[str], expulsions: Iterable[Expulsion]) -> Iterato
         if host := by_node.get(node_name(one.host)):
             yield Problem(
                 hosts=(host,),
-                what=f"it was expelled on {one.time[:10]}, and the API servers refuse its name until its certificates have ended, by {one.end[:10]}",
-                remedy=f"Take it out of the inventory. Give a new machine another name. Once the authorities were replaced, remove the line from {FILE}",
+                what=f"it was expelled on {one.time[:10]}, and the API servers refuse its name until its certificates have expired, by {one.end[:10]}",
+                remedy=f"Take it out of the inventory. Give a new machine another name. After a CA rotation, remove the line from {FILE}",
             )

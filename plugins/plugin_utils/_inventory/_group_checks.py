@@ -59,7 +59,7 @@ def several_clusters(inventory: Inventory) -> list[Problem]:
     return [
         Problem(
             place="all hosts",
-            what=f"the inventory has several clusters: cluster_name is {shown}. A run takes all masters and workers for one, also with --limit",
+            what=f"the inventory has several clusters: cluster_name is {shown}. A run treats all masters and workers as one cluster, even with --limit",
             remedy="Give each cluster an inventory directory of its own. If it is one cluster, set cluster_name in group_vars/all.yml only",
         )
     ]
@@ -120,8 +120,8 @@ def _group_problems(inventory: Inventory) -> Iterator[Problem]:
     elif not inventory.workers and not _have_pools(inventory, inventory.masters):
         yield Problem(
             place="group workers",
-            what="there is no host in it, so no pod could run: masters take none unless they are workers too",
-            remedy="Put hosts into the group workers; for a cluster without hosts of their own, the masters. Or set cluster_pools",
+            what="there is no host in it, so no pod could run: masters run pods only if they are also in the group workers",
+            remedy="Put hosts into the group workers, or set cluster_pools. To run pods on the masters, put them into that group too",
         )
     both = set(inventory.group("etcd")) & set(inventory.group("etcd_spares"))
     if both:
@@ -169,7 +169,7 @@ def _etcd_problems(inventory: Inventory) -> Iterator[Problem]:
         place="group etcd" if own else "group masters",
         what=(
             f"{count} etcd members{'' if own else ' (the masters, as there is no group etcd)'} tolerate the loss of {count // 2 - 1}. "
-            f"So does a cluster of {count - 1}, which has one member less that can fail"
+            f"So does a cluster of {count - 1}, so the extra member adds no fault tolerance"
         ),
         remedy=f"Make it {count - 1} or {count + 1}"
         + ("" if own else ", or name an odd number of hosts in the group etcd")
@@ -189,7 +189,7 @@ def _spare_problems(inventory: Inventory) -> Iterator[Problem]:
                 yield Problem(
                     hosts=tuple(spares),
                     what=f"{name} is {show(json.loads(value))} on the etcd members, but {'not set' if own == 'null' else show(json.loads(own))} here",
-                    remedy=f"Set {name} in group_vars/all.yml: a spare has to be what the member was whose place it takes",
+                    remedy=f"Set {name} in group_vars/all.yml: a spare needs the same settings as the member that it replaces",
                 )
 
 

@@ -20,7 +20,7 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     if spares := tuple(host for host in inventory.etcd_spares if not inventory.address(host) and host not in inventory.nodes):
         yield Problem(
             hosts=spares,
-            what="a spare needs its address in the inventory, because no run contacts it before it replaces a member",
+            what="a spare needs its address in the inventory: it cannot be detected, because runs do not contact unused spares",
             remedy="Set node_address, in the variables of the host, to the IPv4 address by which the other hosts reach it",
         )
 

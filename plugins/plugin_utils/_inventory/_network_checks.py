@@ -113,14 +113,14 @@ def _dual_stack(inventory: Inventory, given: Mapping[str, str]) -> Findings:
         if not text:
             yield f"{name} is empty, but dual stack needs IPv6 networks for both pods and Services", remedy
         elif network(text):
-            yield f"{name} {text} is an IPv4 network, which belongs into {name.removesuffix('_ipv6')}", remedy
+            yield f"{name} {text} is an IPv4 network, which belongs in {name.removesuffix('_ipv6')}", remedy
         elif parsed is None or not any(map(parsed.subnet_of, UNICAST)):
-            yield f"{name} {show(text)} is no global or unique local IPv6 network (no bits set beyond the prefix)", remedy
+            yield f"{name} {show(text)} is no global or unique local IPv6 network (the host bits must be zero)", remedy
     pods, services = map(ipv6_network, given.values())
     if services and services.prefixlen not in SERVICE_PREFIXES:
         yield f"{SERVICES_IPV6} {services} needs a prefix from /{SERVICE_PREFIXES[0]} to /{SERVICE_PREFIXES[-1]}", "Use a /112"
     if pods and services and pods.overlaps(services):
-        yield f"{PODS_IPV6} {pods} overlaps {SERVICES_IPV6} {services}", "Choose two networks apart from each other"
+        yield f"{PODS_IPV6} {pods} overlaps {SERVICES_IPV6} {services}", "Choose two networks that do not overlap"
     if pods and inventory.masters:
         yield from _room(inventory, pods)
     if inventory.setting("cluster_pools"):

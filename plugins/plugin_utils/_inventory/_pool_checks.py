@@ -96,7 +96,7 @@ def _problems(pool: Pool, inventory: Inventory) -> Iterator[tuple[str, str]]:
         yield f"names {pool.names} also matches {show_hosts(matching)}, whose kubelet could then not register", "Use a narrower pattern"
     own = network(pool.network)
     if own is None:
-        yield f"network {show(pool.network)} is no IPv4 network such as 10.0.1.0/24 (no bits set beyond the prefix)", ""
+        yield f"network {show(pool.network)} is no IPv4 network such as 10.0.1.0/24 (the host bits must be zero)", ""
     for variable in ("cluster_pod_network", "cluster_service_network"):
         if own and (other := network(inventory.setting(variable))) and own.overlaps(other):
             yield f"network {own} overlaps {variable} {other}, so a node could take the address of a pod or Service", ""

@@ -127,7 +127,7 @@ RULES: Mapping[str, Rule] = {
     "addons_metrics_server_replicas": _numbers("a number of pods", 1),
     "addons_ready_timeout": _WAIT,
     "diagnose_lines": _numbers("a number of lines", 1, 10_000),
-    "drill_schedule": Rule("a time as OnCalendar of systemd takes it, such as weekly,", is_calendar),
+    "drill_schedule": Rule("a systemd OnCalendar expression, such as weekly,", is_calendar),
     "drill_snapshot": _texts("latest, or the path of a snapshot,", _LINE),
     "drill_timeout": _WAIT,
     "drill_unit": _texts("a name of a unit, such as quorate-drill,", _UNIT),
@@ -137,7 +137,7 @@ RULES: Mapping[str, Rule] = {
     "etcd_snapshot_destination_keep": _KEPT,
     "etcd_snapshot_keep": _KEPT,
     "etcd_snapshot_schedule": Rule(
-        "a time as OnCalendar of systemd takes it, such as daily or *-*-* 02:00,", lambda value: value == "" or is_calendar(value)
+        "a systemd OnCalendar expression, such as daily or *-*-* 02:00,", lambda value: value == "" or is_calendar(value)
     ),
     "etcd_snapshot_randomized_delay": _SECONDS,
     "etcd_snapshot_spread": _SECONDS,
@@ -172,13 +172,13 @@ RULES: Mapping[str, Rule] = {
     "pki_archive_keep": _KEPT,
     "pki_archive_passphrase": _PASSPHRASE,
     "pki_authority_days": _numbers("a number of days", _pki_model.SHORTEST_AUTHORITY_DAYS, _pki_model.LONGEST_DAYS),
-    "pki_backup_schedule": Rule("a time as OnCalendar of systemd takes it, such as daily,", is_calendar),
+    "pki_backup_schedule": Rule("a systemd OnCalendar expression, such as daily,", is_calendar),
     "pki_backup_unit": _texts("a name of a unit, such as quorate-backup,", _UNIT),
     "pki_certificate_days": _DAYS,
     "pki_passphrase": _PASSPHRASE,
     "pki_renew": Rule(f"{_pki_model.ALL}, or one or more of {', '.join(_pki_model.COMPONENTS)}", _are_renewable),
     "pki_renew_before_days": _DAYS,
-    "pki_renewal_schedule": Rule("a time as OnCalendar of systemd takes it, such as weekly,", is_calendar),
+    "pki_renewal_schedule": Rule("a systemd OnCalendar expression, such as weekly,", is_calendar),
     "pki_renewal_unit": _texts("a name of a unit, such as quorate-renew,", _UNIT),
     "pki_user": _texts("a name of letters, digits and .@_-", _USER),
     "pki_user_days": _DAYS,

@@ -163,7 +163,7 @@ def is_foreign(name: str, patterns: Iterable[str]) -> bool:
 
 
 def _wrong(name: str, *, reason: str, host: str) -> Problem:
-    return Problem(what=f"{name}{reason}", remedy=f"Correct {name}; the page of its role tells what it may be", hosts=(host,))
+    return Problem(what=f"{name}{reason}", remedy=f"Correct {name}; the README of its role lists the valid values", hosts=(host,))
 
 
 def unknown(name: str, *, known: Declared, foreign: Iterable[str] = (), value: Any = None) -> Optional[Problem]:

@@ -44,7 +44,7 @@ def _take(folder: Path, *, process: int) -> str:
     if isinstance(pid, int) and pid > 0 and pid != process and still_runs(pid, since=holder.get("started")):
         return (
             f"Another run is at work on {folder}: process {pid} of {holder.get('user')} on this machine, since {holder.get('since')} "
-            f"({path}). Wait for it, or end it, and run again. Nothing was changed."
+            f"({path}). Wait for that run or stop it, and then run again. Nothing was changed."
         )
     own = {"process": process, "started": started(process), "user": user(), "since": now()}
     try:

@@ -108,7 +108,7 @@ class AuthorityMaker:
                 )
             if issuer.not_after - time.time() < ENDS_SOON_DAYS * _plan.DAY:
                 warnings.append(
-                    f"The authority {authority} in {where} ends on {_plan.day(issuer.not_after)}. Rotate it before, with the playbook "
+                    f"The authority {authority} in {where} ends on {_plan.day(issuer.not_after)}. Rotate it before then, with the playbook "
                     "rotate_ca."
                 )
             if not self._store.has_root(authority):
@@ -296,5 +296,5 @@ def refuse_lost(
     if lost and holders:
         raise _authority.AuthorityError(
             f"{', '.join(lost)} is missing in {store.directory}, but {', '.join(holders)} belong to a cluster that was built with it. "
-            "Nothing was changed. Bring it back from a backup: without it Secrets cannot be read, or tokens not be checked."
+            "Nothing was changed. Restore it from a backup: without it, the API servers cannot decrypt Secrets or verify tokens."
         )

@@ -35,8 +35,8 @@ def problem(topology: Topology, observed: Mapping[str, Observation]) -> str:
         return ""
     moves = ", ".join(f"{name} ({', '.join(former)} to {topology['hosts'][name]['address']})" for name, former in moved.items())
     return (
-        f"The addresses of {len(moved)} etcd members would change at once: {moves}. With their new certificates nobody would reach them where they "
-        "are now, and etcd would lose its quorum. Nothing was changed. Change the address of one of them, run again, and then that of the next."
+        f"The addresses of {len(moved)} etcd members would change at once: {moves}. Their new certificates are not valid for their current addresses, "
+        "so etcd would lose its quorum. Nothing was changed. Change one address at a time, and run the playbook after each change."
     )
 
 

@@ -99,7 +99,8 @@ def plan(rotation: _rotation.Rotation, found: Iterable[CutOff]) -> Repair:
         elif one.authority == "etcd":
             downtime = (
                 f"The cluster needs a repair, because {one}. They reject the new certificates. The former CA cannot sign the new one: its key is not "
-                "in pki_directory, or it may not. So all etcd members and all API servers have to stop together, and the API is down meanwhile. No data "
+                "in pki_directory, or it is not allowed to sign CAs. So all etcd members and all API servers have to stop together, and "
+                "the API is down meanwhile. No data "
                 "is lost. Run the playbook rotate_ca with -e rotate_accept_downtime=true"
             )
     return Repair(steps, warnings, downtime)

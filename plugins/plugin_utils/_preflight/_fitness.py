@@ -29,8 +29,8 @@ MASTER_MEMORY, OTHER_MEMORY = GIBIBYTE, GIBIBYTE // 2
 """Memory that the programs of a new host need, without pods of users. The kernel keeps a part of the memory for itself."""
 
 ADVICE = {
-    "ALARM NOSPACE": " The database is full, and nobody can write to it. Run the playbook maintain_etcd.",
-    "ALARM CORRUPT": " Its data differs from that of the others. docs/etcd.md#a-member-has-damaged-data-or-the-alarm-corrupt says what to do.",
+    "ALARM NOSPACE": " The database is full, so writes fail with 'database space exceeded'. Run the playbook maintain_etcd.",
+    "ALARM CORRUPT": " Its data differs from that of the other members. docs/etcd.md#a-member-has-damaged-data-or-the-alarm-corrupt says what to do.",
 }
 """Advice for each problem that etcd reports at C(/health)."""
 
@@ -54,13 +54,13 @@ def findings(observation: Observation, *, kinds: Collection[str], requirements: 
     if abs(observation["clock_skew"]) > clock_skew:
         found.append(
             f"Its clock is off by {observation['clock_skew']:+.1f} s, {clock_skew:g} s are allowed (node_clock_skew): "
-            "certificates and leases need one time. Set up time synchronisation, such as chrony."
+            "certificates and leases need synchronized clocks. Set up time synchronisation, such as chrony."
         )
     if not observation["components"]:
         found += _missing_resources(observation, kinds=kinds, free_space=requirements["free_space"])
     found += _firewall_and_selinux_problems(observation, firewall_configured=requirements["firewall_configured"])
     found += [
-        f"Its {name}.service runs, and is not of this collection, which would replace it. If it is a part of another cluster, do not stop it, and "
+        f"Its {name}.service is running, but this collection did not install it and would replace it. If it is a part of another cluster, do not stop it, and "
         "read docs/comparison.md#migrate-from-kubeadm-or-kubespray. Otherwise stop and disable it, and rename its data directory."
         for name in observation["unmanaged_services"]
         if name in _component_table.on_host(kinds)
@@ -109,7 +109,7 @@ def _kernel_problems(kernel: Kernel, *, features: Sequence[str], cgroup_v1: bool
     """What kubelet and pods need from the kernel, and do not get."""
     if kernel["cgroup"] == 1 and not cgroup_v1:
         yield (
-            "It has cgroups of version 1, with which kubelet does not start: boot it with systemd.unified_cgroup_hierarchy=1, "
+            "It uses cgroup v1, with which kubelet does not start: boot it with systemd.unified_cgroup_hierarchy=1, "
             "or set failCgroupV1: false in workers_kubelet_config."
         )
     if not kernel["memory_cgroup"]:
@@ -136,13 +136,15 @@ def warnings(observation: Observation) -> list[str]:
     for path, free in [*observation["space"].items(), *([("the etcd data directory", etcd["free"])] if etcd else [])]:
         space.setdefault(free, []).append(path)
     found = [
-        f"There are {free / MEBIBYTE:.0f} MiB free below {', '.join(paths)}. Make room: etcd and kubelet stop their work on a full disk."
+        f"There are {free / MEBIBYTE:.0f} MiB free below {', '.join(paths)}. Free disk space: etcd and kubelet fail on a full disk."
         for free, paths in sorted(space.items())
         if free < NEARLY_FULL
     ]
     # Only before anything is installed, because moving the data later takes more than a setting.
     if etcd and etcd.get("sd_card") and not observation["components"]:
-        found.append("etcd would write to an SD card, which is slow and wears out. Use an SSD, see docs/hosts.md#raspberry-pi-and-small-machines.")
+        found.append(
+            "etcd would write to an SD card, which is slow and wears out. Use an SSD, see docs/hosts.md#raspberry-pi-and-small-machines."
+        )
     if etcd and (trouble := etcd.get("trouble")):
         found.append(f"Its etcd member reports a problem: {trouble}.{ADVICE.get(trouble, '')}")
     return found

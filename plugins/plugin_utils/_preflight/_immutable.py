@@ -23,12 +23,12 @@ def check_identity(facts: Facts, host: Host, observation: Observation) -> Iterat
     if name and name != host["name"]:
         yield Finding(
             f"It was built as {show_name(name)}, and a name cannot change. Give it that name in the inventory again, or correct its ansible_host. "
-            "To rename it, remove it under its former name with the playbook remove first. If it is of another cluster, run reset with that inventory.",
+            "To rename it, remove it under its former name with the playbook remove first. If it belongs to another cluster, run reset with that inventory.",
             ERROR,
         )
     if not facts.restores and etcd and (former := etcd.get("elsewhere")):
         yield Finding(
-            f"Its etcd member has its data in {one_line(' and '.join(former))}, where it would no longer look. Restore the former values of "
+            f"Its etcd member has its data in {one_line(' and '.join(former))}, but the inventory now names another directory. Restore the former values of "
             "etcd_data_directory and etcd_log_directory. To move the data, see docs/etcd.md#move-the-etcd-data-to-another-disk.",
             ERROR,
         )

@@ -62,7 +62,7 @@ def _address(host: Host, observation: Observation) -> Iterator[Finding]:
     if host["address"] not in observation["system"]["addresses"]:
         yield Finding(
             f"None of its interfaces has its address {host['address']}, on which kubelet, the pod network and etcd have to listen. It has "
-            f"{_addresses.listed(_addresses.candidates(observation))}. Set node_address to one of these. A public address belongs into ansible_host.",
+            f"{_addresses.listed(_addresses.candidates(observation))}. Set node_address to one of these. Put a public address in ansible_host.",
             WARNING if _identity.of(observation).address == host["address"] else ERROR,
         )
 

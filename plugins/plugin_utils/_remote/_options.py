@@ -108,7 +108,7 @@ def path_problems(path: str, settings: Mapping[str, str]) -> Iterator[Problem]:
     elif not path.isprintable():
         yield Problem(place=PATH, what="it has a line break or another control character", remedy="Remove it")
     elif settings and (url := re.match(r"\w+://", path)):
-        remedy = f"Write only the directory, such as BUCKET/production, without {url[0]}. The server belongs into {SETTINGS}"
+        remedy = f"Write only the directory, such as BUCKET/production, without {url[0]}. The server belongs in {SETTINGS}"
         yield Problem(place=PATH, what="it is a URL", remedy=remedy)
 
 

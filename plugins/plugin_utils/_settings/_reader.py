@@ -294,7 +294,7 @@ def _text(expression: Any) -> str:
 
 
 def _why_fixed(name: str) -> str:
-    return "playbooks set it too" if name in SET_BY_PLAYBOOKS else "Ansible lets nothing replace an extra variable (-e)"
+    return "playbooks set it too" if name in SET_BY_PLAYBOOKS else "it was passed with -e, which overrides every other value"
 
 
 def _not_converted(name: str, *, empty: bool, differs: bool) -> tuple[str, str]:

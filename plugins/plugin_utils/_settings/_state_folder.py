@@ -22,7 +22,7 @@ STATE = ("pki", "admin.kubeconfig", *_revision.SUBJECTS, ".quorate-run")
 VARIABLE = "cluster_state_directory"
 OWN_PLACES = {"pki": "pki_directory", _revision.PINS: "artifacts_lock_file"}
 
-ONE_EACH = "Give each cluster an inventory directory of its own, and name only this directory with -i"
+ONE_EACH = "Give each cluster an inventory directory of its own, and pass only one cluster's inventory with -i"
 
 
 def of_host(variables: Mapping[str, Any], *, templar: Any) -> str:
@@ -50,7 +50,7 @@ def find(folders: Mapping[str, str], *, groups: Mapping[str, Sequence[str]], sou
         what, remedy = f"the hosts look like several clusters, because several directories have masters and workers ({shown})", ONE_EACH
     elif not root:
         what = f"the hosts come from files in different directories ({shown})"
-        remedy = "Put these files below one directory, and name this directory with -i"
+        remedy = "Put these files into one directory, and pass each with -i"
     elif len(used) > 1:
         what = f"several directories have CAs or records of a cluster: {', '.join(used)}"
         remedy = f"{ONE_EACH}. If it is one cluster, move them to {root}"

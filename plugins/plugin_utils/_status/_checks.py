@@ -55,7 +55,7 @@ CHECKS = (
     Check("drift", "Do the hosts still have what `site` has set up?", _hosts.drift, "Run `site`."),
     Check(
         "etcd",
-        "Has etcd a leader, healthy members, room and no alarm?",
+        "Does etcd have a leader, healthy members, free space and no alarm?",
         _control_plane.etcd,
         "Read the journal of the member, or run `maintain_etcd`.",
     ),
@@ -89,7 +89,7 @@ CHECKS = (
         _nodes.pools,
         "Describe the node, or raise the maximum of the pool.",
     ),
-    Check("workers", "Has the cluster a worker?", _workers.exist, "Boot a machine with the user data of a pool."),
+    Check("workers", "Does the cluster have a worker?", _workers.exist, "Boot a machine with the user data of a pool."),
     Check(
         "pod_interfaces",
         "Do running pods have their bridge, MTU and hostPorts, and new ones free addresses?",
@@ -97,7 +97,10 @@ CHECKS = (
         "Run `site`.",
     ),
     Check(
-        "duplicates", "Has each node a subnet and a MAC address of its own?", _pod_network.duplicates, "Give one of the nodes a new one."
+        "duplicates",
+        "Does each node have a unique subnet and MAC address?",
+        _pod_network.duplicates,
+        "Give one of the nodes a new subnet or MAC address.",
     ),
     Check(
         "pod_network",
@@ -116,7 +119,7 @@ CHECKS = (
         "nodes_schedulable",
         "Do the nodes take new pods?",
         _nodes.schedulable,
-        "Uncordon the node, or remove the taint. Put a taint that is meant into `node_taints`.",
+        "Uncordon the node, or remove the taint. Add an intended taint to `node_taints`.",
     ),
     Check(
         "sandboxes",
@@ -153,7 +156,12 @@ CHECKS = (
     Check("keys", "Do all masters have the same keys, and has their rotation ended?", _upkeep.keys, "Run `site` or `rotate_keys`."),
     Check("backups", "Is there a recent backup, with the keys?", _upkeep.backups, "Run `backup`."),
     Check("drill", "Has the last drill passed, and is it recent?", _upkeep.drill, "Run `drill`."),
-    Check("versions", "Do the versions of the inventory run, within the version skew policy?", _upkeep.versions, "Run `upgrade`."),
+    Check(
+        "versions",
+        "Does the cluster run the versions in the inventory, within the version skew policy?",
+        _upkeep.versions,
+        "Run `upgrade`.",
+    ),
     Check(
         "overrides",
         "Is each component free of drop-ins, included files and processes that override its definition?",
@@ -175,7 +183,7 @@ CHECKS = (
     ),
     Check(
         "room_for_nodes",
-        "Has the pod network room for more nodes?",
+        "Does the pod network have room for more nodes?",
         _upkeep.room,
         "Remove nodes, or move to a cluster with a larger pod network.",
     ),

@@ -104,7 +104,9 @@ def backups(facts: Facts) -> Iterator[Finding]:
         yield Finding(WARNING, BACKUPS, what, playbook(facts, "backup"))
     elif not facts.topology.get("remote") and facts.now - (last := max(facts.backup, facts.snapshot)) > facts.settings.backup_days * DAY:
         what = f"the last backup is {count(int((facts.now - last) // DAY), 'day')} old" if last else "there is no backup"
-        yield Finding(WARNING, BACKUPS, f"{what}; the snapshots on the members are lost with them", playbook(facts, "backup"))
+        yield Finding(
+            WARNING, BACKUPS, f"{what}; the snapshots on the etcd members would be lost with their hosts", playbook(facts, "backup")
+        )
     if facts.backup and not facts.backup_has_keys:
         what = "the last backup has no CAs and keys, so nobody could read its Secrets"
         yield Finding(WARNING, BACKUPS, what, f"With pki_archive_passphrase set: {playbook(facts, 'backup')}")

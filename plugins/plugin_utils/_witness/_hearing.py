@@ -28,7 +28,9 @@ ACCEPTED: Mapping[str, frozenset[Kind]] = {
 }
 """What does not stop a run, by its purpose. restore stops etcd on all hosts of the inventory, and reset has its own guards for them."""
 
-GO_BACK = "If the newer keys are lost, add -e restore_older_keys=true: the cluster then trusts again what was dropped since"
+GO_BACK = (
+    "If the newer keys are lost, add -e restore_older_keys=true: the cluster then trusts the CAs, keys and tokens that were dropped since"
+)
 
 
 @dataclasses.dataclass(frozen=True)

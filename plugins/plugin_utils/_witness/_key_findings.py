@@ -20,9 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._check
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Finding, Kind
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._testimony import Testimony
 
-UPDATE = (
-    "Update your copy of the directory: from Git, from whoever has run the last rotation, or from the newest archive of the playbook backup"
-)
+UPDATE = "Update your copy of the directory from Git, from the person who ran the last rotation, or from the newest backup archive"
 
 
 def of_masters(keys: Keys, masters: Sequence[Testimony]) -> Iterator[Finding]:
@@ -88,7 +86,7 @@ def of_records(keys: Keys, recorded: Mapping[str, Mapping[str, str]]) -> Iterato
             yield Finding(
                 Kind.OLDER_KEYS,
                 f"{keys.directory} is older than the cluster: the rotation of {name} is at the stage {one['stage']}",
-                f"Bring back the directory as that rotation has left it. If it is lost, delete {_claim.RECORDS} on all masters and etcd members",
+                f"Restore the directory from the control node that ran this rotation. If it is lost, delete {_claim.RECORDS} on all masters and etcd members",
             )
 
 
@@ -126,15 +124,15 @@ _WORDS = {
     ),
     Kind.MISSING_KEYS: (
         "{pki} lacks {reasons}, which is in use on {hosts}",
-        "Bring it back from a backup: without it Secrets cannot be read, or tokens not be checked",
+        "Restore it from a backup: without it, the API servers cannot decrypt Secrets or verify tokens",
     ),
     Kind.OLDER_KEYS: ("{pki} is older than the cluster: on {hosts}, {reasons}", UPDATE),
     Kind.NEWER_KEYS: (
         "The cluster has gone back to older keys than those in {pki}: on {hosts}, {reasons}",
-        "Use the directory with which it was restored. To come back to these keys, run restore with this one",
+        "Use the directory with which it was restored. To return to these newer keys, run restore with this directory",
     ),
     Kind.OTHER_POOL_KEYS: (
-        "{pki}/{reasons} lacks the CA or the key for tokens of {hosts}, so the pools would be cut off",
+        "{pki}/{reasons} lacks the CA or the token key of {hosts}, so the pools would be cut off",
         f"{UPDATE}. If it is lost, delete {_pool_secrets.RECORD} on all masters, run site, and replace the machines",
     ),
 }

@@ -156,7 +156,7 @@ argument_specs:
         default: 180
       addons_pki_directory:
         description:
-          - PKI directory on the control node. They sign a short-lived client certificate for each task that asks the API.
+          - PKI directory on the control node. Its CAs sign a short-lived client certificate for each task that calls the API.
         type: path
       addons_pki_passphrase:
         description:

@@ -49,7 +49,7 @@ argument_specs:
           - File on the control node that pins the SHA-256 of each file.
           - It has the format of C(sha256sum).
           - A missing file is added when it is used for the first time.
-          - By default C(artifacts.lock.txt) in the inventory directory.
+          - By default C(artifacts.lock.txt) in the cluster directory.
           - V(none) turns it off. An empty value is refused.
         type: str
       artifacts_accept_unpinned:

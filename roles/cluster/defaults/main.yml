@@ -10,7 +10,7 @@ cluster_domain: cluster.local
 # Kubernetes version. The minor versions 1.35, 1.36 and 1.37 are supported.
 cluster_version: 1.37.1
 
-# Versions of other packages, where they shall not be those that go with the Kubernetes version.
+# Versions of other packages, to override the defaults for the Kubernetes version.
 # docs/reference/versions.md lists the packages. Quote the versions.
 cluster_versions: {}
 
@@ -32,13 +32,13 @@ cluster_network: flannel
 cluster_kube_proxy: true
 
 # Whether kube-network-policies enforces NetworkPolicies. See docs/network.md#enforce-networkpolicies.
-# With auto it does beside flannel, if all kernels supported it when the cluster was built. It does not in older clusters.
+# With auto, it runs if the cluster uses flannel and all kernels supported it at the first build. It is off in older clusters.
 cluster_network_policy: auto
 
 # While kube-network-policies is down, closed drops the new connections of pods that a policy selects, and open allows them.
 cluster_network_policy_failure: closed
 
-# The number of nodes that the settings are chosen for. With 0 it is the largest that the inventory has had, with the maximum of its pools.
+# The number of nodes for which the default settings are tuned. With 0 it is the largest that the inventory has had, with the maximum of its pools.
 cluster_size: 0
 
 # Where Events are stored: shared with all other objects, or in a separate etcd on the same hosts. With auto the size decides, except in older clusters.
@@ -58,7 +58,8 @@ cluster_lock_majority: true
 # the inventory and pki are up to date. Set it for one run only. See docs/team.md.
 cluster_lost_hosts: []
 
-# A directory that rclone reaches, such as BUCKET/production. It keeps the CAs, keys, records and backups of the cluster. See docs/backup.md#use-backup-storage.
+# The backup storage, a directory that rclone can reach, such as BUCKET/production. It holds the CAs, keys, records and snapshots.
+# See docs/backup.md#use-backup-storage.
 cluster_remote: ""
 
 # Options of its backend, such as {type: s3, ...}. Without them, cluster_remote is an absolute path, or NAME:PATH of your own rclone.conf.
@@ -84,7 +85,7 @@ cluster_api_endpoint: ""
 # A free IPv4 address on the link of the masters. keepalived keeps it on one whose API server is ready. See docs/api-address.md#use-a-virtual-ip-address-vip.
 cluster_api_virtual_address: ""
 
-# Its ID in VRRP, from 1 to 255. With 0 it is the last number of the address.
+# VRRP router ID of the virtual address, from 1 to 255. 0 uses the last octet of the address.
 cluster_api_virtual_router_id: 0
 
 # Whether each node runs a local load balancer for the API. If not, the nodes use cluster_api_endpoint.
@@ -110,7 +111,7 @@ cluster_plan_markdown: ""
 # Whether such a check fails unless it finds that a run would change nothing.
 cluster_plan_fail_on_drift: false
 
-# A file that cluster_plan_json has written. site and upgrade change nothing if their plan is another one.
+# A file that cluster_plan_json has written. site and upgrade change nothing if their plan differs from it.
 cluster_plan_approved: ""
 
 # external, if a cloud controller manager looks after the nodes. Its manifests belong into addons_cloud_files.
@@ -122,7 +123,7 @@ cluster_pools: {}
 # Patterns of groups that look like a misspelt group of the collection, but are something else.
 cluster_foreign_groups: []
 
-# Patterns of variables that look like settings of the cluster, but belong to other roles. Yours are added to the default.
+# Patterns of variables that look like settings of the cluster, but belong to other roles. Your patterns are added to the default ones.
 cluster_foreign_variables:
   - node_exporter_*
 

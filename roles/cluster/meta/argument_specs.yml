@@ -22,7 +22,7 @@ argument_specs:
         default: 1.37.1
       cluster_versions:
         description:
-          - Versions of other packages, where they shall not be those that go with the Kubernetes version.
+          - Versions of other packages, to override the defaults for the Kubernetes version.
           - The page docs/reference/versions.md lists the packages.
         type: dict
         default: {}
@@ -35,19 +35,19 @@ argument_specs:
         default: 10.244.0.0/16
       cluster_size:
         description:
-          - The number of nodes that the settings are chosen for. See docs/large-clusters.md.
-          - With V(0) it is the largest number that the inventory has had, with the maximum of its pools.
+          - The number of nodes for which the default settings are tuned. See docs/large-clusters.md.
+          - V(0) uses the largest node count that the inventory has ever had, with each pool at its maximum.
         type: int
         default: 0
       cluster_state_directory:
         description:
-          - Directory on the control node for all that runs write, such as C(pki), the records, the kubeconfig and the snapshots.
+          - The cluster directory, where the playbooks write their files on the control node, such as C(pki), the records, the kubeconfig and the snapshots.
           - It is an absolute path, and has to exist. Empty for the inventory directory.
         type: path
         default: ''
       cluster_remote:
         description:
-          - A directory that rclone reaches, such as C(BUCKET/production). It keeps the CAs, keys, records and backups of the cluster.
+          - The backup storage, a directory that rclone can reach, such as C(BUCKET/production). It holds the CAs, keys, records and snapshots.
             See docs/backup.md#use-backup-storage.
           - V(none) turns it off. An empty value from an expression or from C(-e) is refused.
         type: str
@@ -136,7 +136,7 @@ argument_specs:
         default: false
       cluster_hooks:
         description:
-          - Tasks files of yours that playbooks run before and after their own steps, by the name of the hook.
+          - Your own task files, by hook name. The playbooks run them before and after their own steps.
             The page docs/team.md#run-your-own-tasks-with-hooks explains them.
           - The names are C(before_run), C(after_run), C(before_upgrade), C(after_upgrade), C(before_host), C(after_host), C(before_drain),
             C(after_drain) and C(new_spare).
@@ -188,7 +188,7 @@ argument_specs:
         default: false
       cluster_plan_approved:
         description:
-          - A file that O(cluster_plan_json) has written. C(site) and C(upgrade) stop before the first change if their plan is another one.
+          - A file that O(cluster_plan_json) has written. C(site) and C(upgrade) stop before the first change if their plan differs from it.
           - Other playbooks ignore it.
           - V(none) turns it off. An empty value is refused.
         type: path
@@ -212,7 +212,7 @@ argument_specs:
         elements: str
         default: []
       cluster_foreign_variables:
-        description: Patterns of variables that look like settings of the cluster, but belong to other roles. Yours are added to the default.
+        description: Patterns of variables that look like settings of the cluster, but belong to other roles. Your patterns are added to the default ones.
         type: list
         elements: str
         default:
@@ -241,7 +241,7 @@ argument_specs:
       cluster_network_policy:
         description:
           - Whether kube-network-policies enforces NetworkPolicies. See docs/network.md#enforce-networkpolicies.
-          - With auto it does beside flannel, if all kernels supported it when the cluster was built.
+          - With auto, it runs if the cluster uses flannel and all kernels supported it at the first build.
           - An update of the collection does not turn it on. See docs/update.md#defaults-that-only-new-clusters-get.
           - An empty value is refused.
         type: str
@@ -269,6 +269,6 @@ argument_specs:
         default: ""
       cluster_api_virtual_router_id:
         description:
-          - Its ID in VRRP, from 1 to 255. With 0 it is the last number of the address.
+          - VRRP router ID of the virtual address, from 1 to 255. 0 uses the last octet of the address.
         type: int
         default: 0

@@ -1,8 +1,8 @@
 ---
-# Hosts whose units and journals the archive gets, besides those in trouble.
+# Hosts whose units and journals are collected, in addition to the unhealthy hosts.
 diagnose_hosts: []
 
-# Most lines of the journal of each unit.
+# Maximum number of journal lines for each unit.
 diagnose_lines: 1000
 
 # Directory on the control node for the archive.

@@ -13,18 +13,18 @@ argument_specs:
     options:
       diagnose_hosts:
         description:
-          - Hosts whose units and journals the archive gets, besides those in trouble.
+          - Hosts whose units and journals are collected, in addition to the unhealthy hosts.
         type: list
         elements: str
         default: []
       diagnose_lines:
         description:
-          - Most lines of the journal of each unit. The archive gets at most 256 KiB of each.
+          - Maximum number of journal lines for each unit. The archive gets at most 256 KiB of each.
         type: int
         default: 1000
       diagnose_directory:
         description:
-          - Directory on the control node for the archive. By default C(status) in the inventory directory.
+          - Directory on the control node for the archive. By default C(status) in the cluster directory.
           - If Ansible would read the default directory as inventory, the archive goes to C(.status) beside it.
         type: path
       diagnose_pki_directory:
@@ -33,6 +33,6 @@ argument_specs:
         type: path
       diagnose_pki_passphrase:
         description:
-          - Passphrase of the keys there. By default that of the role pki.
+          - Passphrase of the keys in the PKI directory. By default that of the role pki.
         type: str
         no_log: true

@@ -15,7 +15,7 @@ argument_specs:
         description:
           - Snapshot to drill. Set it for one run only. Only drills of V(latest) are recorded for C(status) and the alerts.
           - V(latest) is the newest one in C(cluster_remote). Without backup storage it is the newest one on the control node.
-          - Anything else is the path of a file on the control node. Relative paths start at the inventory directory, or at cluster_state_directory.
+          - Anything else is the path of a file on the control node. Relative paths start at the cluster directory.
         type: str
         default: latest
       drill_timeout:

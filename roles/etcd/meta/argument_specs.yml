@@ -22,7 +22,7 @@ argument_specs:
         description:
           - Directory of the write-ahead log, for example the mount point of a faster disk. Only etcd may use it. By default the log is with the data.
           - To change it, move the data of one member after the other, as docs/etcd.md#move-the-etcd-data-to-another-disk describes.
-          - A snapshot can be restored only if it is empty.
+          - The playbook restore works only if this variable is empty.
         type: str
         default: ''
       etcd_quota_bytes:
@@ -60,7 +60,7 @@ argument_specs:
       etcd_accept_downtime:
         description:
           - Whether a cluster of one or two members may be down while a member restarts.
-          - By default only a cluster of one member, which cannot restart otherwise.
+          - By default true only for a single member, which cannot restart without downtime.
           - It has no effect while etcd has more members than the inventory.
         type: bool
       etcd_snapshot_directory:
@@ -106,7 +106,7 @@ argument_specs:
       etcd_snapshot_destination:
         description:
           - Directory on the control node to which snapshots are copied. They contain every Secret of the cluster.
-          - Empty for no copy. By default C(snapshots) in the inventory directory.
+          - Empty for no copy. By default C(snapshots) in the cluster directory.
           - V(none) turns it off. An empty value from an expression or from C(-e) is refused.
         type: path
       etcd_snapshot_destination_keep:
@@ -145,7 +145,7 @@ argument_specs:
         default: 45
       etcd_defragment_minimum:
         description:
-          - Databases below this size, in bytes, are not defragmented for their free space.
+          - Databases below this size, in bytes, are exempt from the defragmentation threshold.
         type: int
         default: 104857600
       etcd_restore_path:

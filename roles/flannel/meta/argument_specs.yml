@@ -38,7 +38,7 @@ argument_specs:
           - Set one to null to remove it.
           - C(SubnetLen), C(SubnetMin) and C(SubnetMax) work only with O(flannel_store=etcd). Otherwise Kubernetes assigns the subnets.
           - C(Network) is always C(cluster_pod_network).
-          - In a running cluster, neither it nor the type of the backend can change, and no node can lose its subnet.
+          - In a running cluster, the network and the backend type cannot change, and each node has to keep its subnet.
         type: dict
         default: {}
       flannel_flags:

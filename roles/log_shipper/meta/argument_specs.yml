@@ -35,7 +35,7 @@ argument_specs:
       log_shipper_queue_size:
         description:
           - Bytes of logs that wait on the disk of a host while the endpoint is unreachable.
-          - If they are used up, the shipper stops reading, and continues later where it stopped.
+          - If the queue is full, the shipper stops reading, and later continues where it stopped.
         type: int
         default: 1073741824
       log_shipper_config:

@@ -8,7 +8,7 @@ monitoring_proxy_config_template: metrics-proxy.cfg.j2
 # Template of the unit that writes metrics of certificates, components and snapshots.
 monitoring_host_metrics_unit_template: host-metrics.service.j2
 
-# Directory on the control node for the files of the playbook monitoring. By default in the inventory directory.
+# Directory on the control node for the files of the playbook monitoring. By default in the cluster directory.
 monitoring_directory: "{{ cluster_topology.directory }}/monitoring"
 
 # Where the readers of an alert find the page docs/alerts.md, such as its URL in your copy of the repository.

@@ -30,7 +30,7 @@ argument_specs:
         default: host-metrics.service.j2
       monitoring_directory:
         description:
-          - Directory on the control node for the files of the playbook monitoring. By default C(monitoring) in the inventory directory.
+          - Directory on the control node for the files of the playbook monitoring. By default C(monitoring) in the cluster directory.
         type: path
       monitoring_runbook_url:
         description:
@@ -40,7 +40,7 @@ argument_specs:
         default: ansible_collections/quorate/kubernetes/docs/alerts.md
       monitoring_pki_directory:
         description:
-          - PKI directory on the control node. They sign the client certificate of Prometheus. By default that of the role pki.
+          - PKI directory on the control node. Its CA signs the Prometheus client certificate. By default that of the role pki.
         type: path
       monitoring_pki_passphrase:
         description:

@@ -11,7 +11,7 @@ argument_specs:
     options:
       pki_directory:
         description:
-          - PKI directory on the control node. By default in the inventory directory. Keep a backup, because it cannot be created again.
+          - PKI directory on the control node. By default in the cluster directory. Keep a backup, because it cannot be created again.
         type: path
         default: '{{ cluster_topology.directory }}/pki'
       pki_passphrase:
@@ -149,7 +149,7 @@ argument_specs:
         default: 3650
       pki_admin_kubeconfig:
         description:
-          - Kubeconfig of the administrator on the control node. By default in the inventory directory.
+          - Kubeconfig of the administrator on the control node. By default in the cluster directory.
           - Empty for none.
         type: path
         default: '{{ cluster_topology.directory }}/admin.kubeconfig'

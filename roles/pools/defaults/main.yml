@@ -4,7 +4,7 @@
 # Lifetime of the certificates of the nodes of pools, in days. A node renews them after half of it.
 pools_certificate_days: 7
 
-# Seconds after which a silent Node of a pool is deleted, if the cluster has no cloud provider. 0 for never.
+# Seconds after which a pool Node that no longer reports is deleted, if the cluster has no cloud provider. 0 for never.
 pools_forget_after: 3600
 
 # Nodes of a pool that are changed at the same time, after the first one. It is a number, or a percentage.
@@ -25,7 +25,7 @@ pools_access_template: pool-access.yml.j2
 # PKI directory on the control node. By default that of the role pki.
 pools_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 
-# Passphrase of the keys there. By default that of the role pki.
+# Passphrase of the keys in the PKI directory. By default that of the role pki.
 pools_pki_passphrase: "{{ pki_passphrase | default('') }}"
 
 # No settings: the playbooks of the collection pass these parameters to the role.

@@ -16,7 +16,7 @@ argument_specs:
         type: int
         default: 7
       pools_forget_after:
-        description: Seconds after which a silent Node of a pool is deleted, if the cluster has no cloud provider. 0 for never.
+        description: Seconds after which a pool Node that no longer reports is deleted, if the cluster has no cloud provider. 0 for never.
         type: int
         default: 3600
       pools_batch:
@@ -41,6 +41,6 @@ argument_specs:
         description: PKI directory on the control node. By default that of the role pki.
         type: path
       pools_pki_passphrase:
-        description: Passphrase of the keys there. By default that of the role pki.
+        description: Passphrase of the keys in the PKI directory. By default that of the role pki.
         type: str
         no_log: true

@@ -1,5 +1,5 @@
 ---
-# Whether all hosts reboot. By default only those do that need it.
+# Whether all hosts reboot. By default only the hosts that need a reboot do.
 reboot_all: false
 
 # Whether to upgrade the packages of the operating system first. A host with upgraded packages always reboots.

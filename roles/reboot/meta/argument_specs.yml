@@ -13,8 +13,8 @@ argument_specs:
     options:
       reboot_all:
         description:
-          - Whether all hosts reboot. By default only those do that need it.
-          - If an earlier run was interrupted, only the hosts reboot that have not rebooted in it.
+          - Whether all hosts reboot. By default only the hosts that need a reboot do.
+          - If an earlier run was interrupted, the hosts that it has already rebooted are skipped.
         type: bool
         default: false
       reboot_upgrade_packages:

@@ -19,7 +19,7 @@ argument_specs:
         default: []
       remove_members:
         description:
-          - Hosts of which only the etcd member is removed. They keep their other components.
+          - Hosts that are removed from etcd only. They keep their other components.
         type: raw
         default: []
       remove_compromised:

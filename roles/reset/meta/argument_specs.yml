@@ -5,7 +5,7 @@ argument_specs:
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
-      - Stops and removes everything that the records on the host name. etcd data, audit logs and snapshots are renamed and kept.
+      - Stops and removes everything that the collection has installed on the host. etcd data, audit logs and snapshots are renamed and kept.
   inventory:
     short_description: Variables to set in the inventory
     description:
@@ -56,6 +56,6 @@ argument_specs:
       reset_control_node_paths:
         description:
           - Files and directories on the control node that O(reset_delete_pki) renames.
-          - By default those of the roles pki and artifacts, and the records in the inventory directory.
+          - By default those of the roles pki and artifacts, and the records in the cluster directory.
         type: list
         elements: path

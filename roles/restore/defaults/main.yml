@@ -1,5 +1,5 @@
 ---
-# Snapshot to restore, a file on the control node. Relative paths start at the inventory directory, or at cluster_state_directory. Set it for one run only.
+# Snapshot to restore, a file on the control node. Relative paths start at the cluster directory. Set it for one run only.
 # latest is the newest one in cluster_remote, or without backup storage the newest one on the control node.
 restore_snapshot: ""
 

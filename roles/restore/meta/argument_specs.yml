@@ -19,7 +19,7 @@ argument_specs:
         default: /var/lib/quorate/restore.db
       restore_snapshot:
         description:
-          - Snapshot to restore, a file on the control node. Relative paths start at the inventory directory, or at cluster_state_directory.
+          - Snapshot to restore, a file on the control node. Relative paths start at the cluster directory.
           - V(latest) is the newest one in C(cluster_remote), or without backup storage the newest one on the control node.
         type: str
         default: ''
@@ -31,7 +31,7 @@ argument_specs:
       restore_older_keys:
         description:
           - Whether to go on with a pki directory or an inventory that is older than the cluster or the snapshot. Set it for one run only, as an extra variable.
-          - CAs, keys and tokens that were dropped since then return. The run says which.
+          - CAs, keys and tokens that were dropped since then become valid again. The run lists them.
         type: bool
         default: false
       restore_lost_keys:

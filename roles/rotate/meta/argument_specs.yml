@@ -34,7 +34,7 @@ argument_specs:
         description:
           - How long the old key for service account tokens is still accepted at least. It is accepted for longer if API servers or pods allow longer
             tokens, and while Secrets have tokens that it signed.
-          - V(0) refuses it at once.
+          - V(0) rejects the old key immediately.
         type: int
         default: 3700
       rotate_ignore_outdated_clients:

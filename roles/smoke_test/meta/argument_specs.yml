@@ -36,6 +36,6 @@ argument_specs:
         type: path
       smoke_test_pki_passphrase:
         description:
-          - Passphrase of the keys there. By default that of the role pki.
+          - Passphrase of the keys in the PKI directory. By default that of the role pki.
         type: str
         no_log: true

@@ -1,5 +1,5 @@
 ---
-# Directory on the control node for status.json and status.html. By default in the inventory directory. Empty for none.
+# Directory on the control node for status.json and status.html. By default in the cluster directory. Empty for none.
 # If Ansible would read the default directory as inventory, the files go to .status beside it.
 status_directory: "{{ cluster_topology.directory }}/status"
 

@@ -13,7 +13,7 @@ argument_specs:
     options:
       status_directory:
         description:
-          - Directory on the control node for C(status.json) and C(status.html). By default C(status) in the inventory directory. Empty for none.
+          - Directory on the control node for C(status.json) and C(status.html). By default C(status) in the cluster directory. Empty for none.
           - If Ansible would read the default directory as inventory, the files go to C(.status) beside it.
         type: path
       status_wait:
@@ -37,6 +37,6 @@ argument_specs:
         type: path
       status_pki_passphrase:
         description:
-          - Passphrase of the keys there. By default that of the role pki.
+          - Passphrase of the keys in the PKI directory. By default that of the role pki.
         type: str
         no_log: true

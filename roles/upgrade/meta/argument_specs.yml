@@ -45,7 +45,7 @@ argument_specs:
         default: ''
       upgrade_pki_directory:
         description:
-          - PKI directory on the control node. They sign a short-lived client certificate for each task that asks the API.
+          - PKI directory on the control node. Its CAs sign a short-lived client certificate for each task that calls the API.
         type: path
       upgrade_pki_passphrase:
         description:

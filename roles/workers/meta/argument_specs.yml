@@ -96,7 +96,7 @@ argument_specs:
         default: 1
       workers_pki_directory:
         description:
-          - PKI directory on the control node. They sign a short-lived client certificate for each task that asks the API.
+          - PKI directory on the control node. Its CAs sign a short-lived client certificate for each task that calls the API.
         type: path
       workers_pki_passphrase:
         description:

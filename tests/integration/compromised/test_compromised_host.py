@@ -197,7 +197,7 @@ def test_host_cannot_overwrite_files_with_a_snapshot(control: ControlNode) -> No
     code, output = control.run("backup", "-e", settings, false_results={**host_facts(), "etcd_snapshot": saved})
     assert code != 0
     assert "fatal: [m1]: FAILED!" in output
-    assert "no digest at its end" in output
+    assert "no checksum at its end" in output
     assert victim.read_text() == "a former snapshot"
     assert [path.name for path in (control.folder / "snapshots").iterdir()] == [".cluster.json"]
 

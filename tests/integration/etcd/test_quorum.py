@@ -96,7 +96,7 @@ def test_with_one_member_down_only_that_one_may_be_removed(cluster: Cluster) -> 
 
 def test_restart_of_a_single_member_needs_the_option_downtime(cluster: Cluster) -> None:
     cluster.bootstrap("m1")
-    assert "down time" in cluster.module("etcd_quorum", action="restart", name="m1", wait=0)["msg"]
+    assert "downtime" in cluster.module("etcd_quorum", action="restart", name="m1", wait=0)["msg"]
     assert cluster.module("etcd_quorum", action="restart", name="m1", wait=0, downtime=1)["allowed"]
 
 

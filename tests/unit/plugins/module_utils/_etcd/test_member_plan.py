@@ -146,7 +146,7 @@ def test_learner_that_is_no_longer_wanted_is_removed(wanted: list[str], steps: s
             id="data lost, but quorum needs the running process",
         ),
         pytest.param(cluster(*THREE, dead="m2 m3"), host("m3"), "may not be removed", id="data lost while another one is down"),
-        pytest.param(cluster(entry("m1")), host("m1", running=True), "down time", id="only member with lost data"),
+        pytest.param(cluster(entry("m1")), host("m1", running=True), "downtime", id="only member with lost data"),
         pytest.param(
             cluster(*THREE, dead="m3"),
             host("m3", data="unknown"),

@@ -34,9 +34,9 @@ def test_valid_snapshot(tmp_path: Path) -> None:
     [
         pytest.param(DATABASE.replace(b"x", b"y", 1), None, "is damaged", id="changed byte in the first block"),
         pytest.param(DATABASE[:-1] + b"y", None, "is damaged", id="changed byte in the last block"),
-        pytest.param(DATABASE, b"", "no digest at its end", id="copy of a data directory"),
-        pytest.param(DATABASE[:700], None, "no digest at its end", id="truncated"),
-        pytest.param(b"", b"", "no digest at its end", id="empty"),
+        pytest.param(DATABASE, b"", "no checksum at its end", id="copy of a data directory"),
+        pytest.param(DATABASE[:700], None, "no checksum at its end", id="truncated"),
+        pytest.param(b"", b"", "no checksum at its end", id="empty"),
     ],
 )
 def test_invalid_snapshot(tmp_path: Path, database: bytes, digest: bytes | None, words: str) -> None:

@@ -1,4 +1,4 @@
-"""An empty value never turns a guard off. The cases follow from the argument specifications, so a new variable or option is tested too."""
+"""An empty value never disables a safety check. The cases follow from the argument specifications, so a new variable or option is tested too."""
 
 from __future__ import annotations
 

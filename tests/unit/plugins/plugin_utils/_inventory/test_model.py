@@ -115,7 +115,9 @@ def test_even_number_of_etcd_members_can_be_accepted() -> None:
         pytest.param(
             {"etcd_quota_bytes": 1}, {"etcd_quota_bytes": 1}, {}, "1 on the etcd members, but not set here", id="set only for members"
         ),
-        pytest.param({"etcd_flags": {"a": 1}}, {"etcd_flags": {"a": 1}}, {"etcd_flags": {}}, '{"a": 1} on the members', id="other value"),
+        pytest.param(
+            {"etcd_flags": {"a": 1}}, {"etcd_flags": {"a": 1}}, {"etcd_flags": {}}, '{"a": 1} on the etcd members', id="other value"
+        ),
         pytest.param({"etcd_quota_bytes": 1}, {"etcd_quota_bytes": 2}, {}, "", id="members differ"),
         pytest.param({}, {}, {"node_zone": "a"}, "", id="variable of another role"),
     ],

@@ -30,10 +30,10 @@ def test_dual_stack_adds_a_family_and_changes_no_other_value():
     ("settings", "words"),
     [
         ({"cluster_service_network_ipv6": ""}, "both pods and Services"),
-        ({"cluster_pod_network_ipv6": "10.32.0.0/16"}, "belongs into cluster_pod_network"),
+        ({"cluster_pod_network_ipv6": "10.32.0.0/16"}, "belongs in cluster_pod_network"),
         ({"cluster_pod_network": "10.244.0.0/16,fd00::/56"}, "set cluster_pod_network_ipv6 too"),
         ({"cluster_pod_network_ipv6": "fe80::/56"}, "no global or unique local"),
-        ({"cluster_pod_network_ipv6": "fd00:10:244::1/56"}, "no bits set"),
+        ({"cluster_pod_network_ipv6": "fd00:10:244::1/56"}, "the host bits must be zero"),
         ({"cluster_pod_network_ipv6": "fd00:20::/32"}, "at most a /48"),
         ({"cluster_pod_network_ipv6": "fd00:20::/64"}, "room for 1 nodes"),
         ({"cluster_pod_network_ipv6": "fd00:20::/80"}, "room for 0 nodes"),

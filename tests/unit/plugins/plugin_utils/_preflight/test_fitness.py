@@ -87,7 +87,7 @@ def test_suitable_hosts(observation: dict[str, Any]) -> None:
         pytest.param(fit_host_except(contents={"/sys/fs/selinux/enforce": "1"}), ["SELINUX=permissive", "setenforce 0"], id="SELinux"),
         pytest.param(python("3.8.10"), ["3.8.10", "install Python 3.9"], id="old Python"),
         pytest.param(python("3.8.10rc1"), ["3.8.10rc1", "install Python 3.9"], id="pre-release of an old Python"),
-        pytest.param(OLD_CGROUPS, ["version 1", "failCgroupV1"], id="cgroups of version 1"),
+        pytest.param(OLD_CGROUPS, ["cgroup v1", "failCgroupV1"], id="cgroups of version 1"),
         pytest.param(fit_host_except(clock_skew=5.2), ["+5.2 s", "node_clock_skew", "chrony"], id="clock ahead"),
         pytest.param(fit_host_except(clock_skew=-300.0), ["-300.0 s"], id="clock behind"),
         pytest.param(

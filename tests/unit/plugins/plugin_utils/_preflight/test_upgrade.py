@@ -306,5 +306,5 @@ def test_etcd_for_events_changes_its_minor_version_like_the_other():
     running = {"m2": {"etcd": "3.6.16", "etcd-events": "3.7.3"}}
     (stopped,) = _upgrade.downgrade_problems(running, etcd="3.6.16", observations=events_member("failed"))
     (other,) = _upgrade.other_minors(running, kubernetes="1.37.1", etcd="3.6.16")
-    assert "etcd-events on m1 does not run" in stopped
+    assert "etcd-events member on m1 does not run" in stopped
     assert "etcd-events 3.7.3 runs" in other

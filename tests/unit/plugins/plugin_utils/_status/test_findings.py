@@ -175,7 +175,7 @@ def test_healthy_cluster_has_no_findings() -> None:
         pytest.param({"snapshot": NOW - 9 * DAY}, ["w backups: the last etcd snapshot is 9 days old"], id="old backup"),
         pytest.param(
             {"snapshot": 0.0, "hosts": {"m2": {"snapshot": NOW - 60}}},
-            ["w backups: there is no backup; the snapshots on the members are lost with them"],
+            ["w backups: there is no backup; the snapshots on the etcd members would be lost with their hosts"],
             id="snapshot of a timer",
         ),
         pytest.param(
