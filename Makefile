@@ -52,7 +52,7 @@ UPGRADE_FROM := 1.36.4
 ARM64_PACKAGES := agnhost cni_plugins containerd coredns flannel flannel_cni kubernetes pause runc
 
 # The scenarios in LONG run only with test-all and test-next.
-LONG := arm64 cloud default distributions dual_stack events external heal journey large members members_moved official one_master ordinary own_network policies pools reboot restore rotate runtimes server takeover team troubles upgrade_failure virtual_address
+LONG := arm64 cloud default distributions dual_stack events external heal journey large manual members members_moved official one_master ordinary own_network policies pools reboot restore rotate runtimes server takeover team troubles upgrade_failure virtual_address
 SCENARIOS := $(patsubst molecule/%/molecule.yml,%,$(wildcard molecule/*/molecule.yml))
 CORE := $(filter-out $(LONG),$(SCENARIOS))
 # Of the programs that only tests need, `make test` builds these.
@@ -170,11 +170,16 @@ untimed-integration: venv
 
 .PHONY: molecule
 molecule: tested-binaries ## test whole clusters in containers: SCENARIO=name (default: all except the long ones)
-	@$(if $(filter upgrade% journey own_network pools runtimes virtual_address,$(or $(SCENARIO),$(CORE))),$(LAB) binaries --kubernetes $(UPGRADE_FROM))
+	@$(if $(filter upgrade% journey manual own_network pools runtimes virtual_address,$(or $(SCENARIO),$(CORE))),$(LAB) binaries --kubernetes $(UPGRADE_FROM))
 	@$(if $(filter runtimes,$(SCENARIO)),$(LAB) runtimes)
 	@$(if $(filter arm64,$(SCENARIO)),$(LAB) binaries --architecture arm64 --only $(ARM64_PACKAGES))
 	@$(if $(filter large,$(SCENARIO)),$(LAB) binaries --only kwok)
+	@$(if $(filter manual,$(SCENARIO)),python -m tests.manual.tools)
 	QUORATE_TEST_INSTALL=$(INSTALL) tests/gate/molecule.sh $(or $(SCENARIO),$(CORE))
+
+.PHONY: manual-output
+manual-output: ## run the scenario manual, and write the real output into the pages
+	@QUORATE_TEST_RECORD=yes $(MAKE) molecule SCENARIO=manual
 
 .PHONY: simulate
 simulate: test-packages ## search for faults between the features, on simulated hosts: MINUTES=60 SEED=1

@@ -28,7 +28,7 @@ TEST_PACKAGES = (
 EMULATION_PACKAGES = ("qemu-user-static", "binfmt-support", "arch-test")
 
 # Services of these packages that the lab does not use. They are masked before their package starts them.
-UNUSED = {"prometheus": "prometheus.service", "docker-registry": "docker-registry.service"}
+UNUSED = {"prometheus": "prometheus.service", "docker-registry": "docker-registry.service", "glewlwyd": "glewlwyd.service"}
 
 # Needed by pods and their network. The containers share the kernel of the machine, and cannot load modules themselves.
 MODULES = ("overlay", "br_netfilter", "vxlan")

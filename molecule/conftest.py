@@ -50,8 +50,8 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: p
 
 @pytest.fixture(scope="session")
 def inventory() -> Path:
-    """The inventory folder of the current scenario."""
-    return Path(os.environ["MOLECULE_SCENARIO_DIRECTORY"], "inventory")
+    """The inventory folder of the current scenario. If its tests write another one, QUORATE_TEST_INVENTORY names that."""
+    return Path(os.environ.get("QUORATE_TEST_INVENTORY") or Path(os.environ["MOLECULE_SCENARIO_DIRECTORY"], "inventory"))
 
 
 @pytest.fixture(scope="session")

@@ -7,8 +7,8 @@ from pathlib import Path
 from tests import certificates
 
 
-def write_certificate(folder: Path) -> tuple[str, str]:
-    """Create a self-signed certificate for 127.0.0.1. Returns the paths of the certificate and of its key."""
+def write_certificate(folder: Path, address: str = "127.0.0.1") -> tuple[str, str]:
+    """Create a self-signed certificate for an IP address. Returns the paths of the certificate and of its key."""
     key, name = certificates.make_key(), certificates.distinguished_name("test")
     certificate = certificates.build_certificate(
         name,
@@ -16,7 +16,7 @@ def write_certificate(folder: Path) -> tuple[str, str]:
         issuer=name,
         signing_key=key,
         validity=certificates.around_now(minutes_before=60, hours_after=1),
-        noncritical=[certificates.alternative_names("127.0.0.1")],
+        noncritical=[certificates.alternative_names(address)],
     )
     (folder / "tls.crt").write_bytes(certificates.certificate_pem(certificate))
     (folder / "tls.key").write_bytes(certificates.key_pem(key))

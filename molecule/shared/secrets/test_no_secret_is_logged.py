@@ -41,7 +41,8 @@ def has_containers(variables: Mapping[str, Mapping[str, Any]]) -> bool:
 def search(inventory: Path, hosts: Mapping[str, Host], variables: Mapping[str, Mapping[str, Any]]) -> Search:
     """A function that searches for all secrets of the cluster. It hides them from pytest, which prints the values of fixtures."""
     # Some scenarios stop hosts. Start them again.
-    subprocess.run([sys.executable, "-m", "lab", "hosts", f"--inventory={inventory}"], cwd=ROOT, check=True, capture_output=True)
+    of_lab = Path(os.environ["MOLECULE_SCENARIO_DIRECTORY"], "inventory")
+    subprocess.run([sys.executable, "-m", "lab", "hosts", f"--inventory={of_lab}"], cwd=ROOT, check=True, capture_output=True)
     passphrases = {name: str(value) for values in variables.values() for name, value in values.items() if name.endswith("passphrase")}
     on_control_node = control_node_secrets(inventory, passphrase=passphrases.get("pki_passphrase", ""))
     secrets = {**host_secrets(hosts), **on_control_node, **passphrases, "the secret of the tests": TEST_SECRET}
