@@ -70,8 +70,16 @@ def _node_finding(name: str, node: Object | None) -> list[Finding]:
         return []
     what = f"NotReady: {one_line(_readiness.explanation(ready, absent='the kubelet has never reported'))}"
     if ready.get("status") == "False":
-        return [Finding((name,), what, "The container runtime or the network of the node is down. See docs/troubleshooting.md#a-node-is-notready.")]
-    return [Finding((name,), what, "The host or its kubelet is down, or does not reach the API. See docs/troubleshooting.md#a-node-is-notready.")]
+        return [
+            Finding(
+                (name,), what, "The container runtime or the network of the node is down. See docs/troubleshooting.md#a-node-is-notready."
+            )
+        ]
+    return [
+        Finding(
+            (name,), what, "The host or its kubelet is down, or does not reach the API. See docs/troubleshooting.md#a-node-is-notready."
+        )
+    ]
 
 
 def _sample(nodes: Mapping[str, Object], *, runner: str, size: int, seed: str) -> list[str]:

@@ -159,7 +159,10 @@ def problems(
     """
     for name, given in registries.items():
         if reason := _registry_problem(name, given):
-            yield f"container_runtime_registries: {show(name)} {reason}", "Correct it. See docs/downloads.md#use-a-private-registry-or-a-registry-mirror"
+            yield (
+                f"container_runtime_registries: {show(name)} {reason}",
+                "Correct it. See docs/downloads.md#use-a-private-registry-or-a-registry-mirror",
+            )
         elif runtime == DOCKER and (reason := _docker_problem(name, given)):
             yield f"container_runtime_registries: {show(name)} {reason}", "Correct it, or choose another container_runtime_name"
     unknown = sorted(set(proxy).difference(PROXY_KEYS))

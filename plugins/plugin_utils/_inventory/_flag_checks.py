@@ -185,7 +185,9 @@ def _authentication(host: _Host) -> Findings:
             )
 
     yield from conflict(
-        r"oidc-.*", "authentication-config", "Move these settings to jwt in masters_authentication_config. See docs/access.md#log-in-with-oidc"
+        r"oidc-.*",
+        "authentication-config",
+        "Move these settings to jwt in masters_authentication_config. See docs/access.md#log-in-with-oidc",
     )
     if (host.given("masters_authentication_config") or {}).get("anonymous", True) is not None:
         yield from conflict(
