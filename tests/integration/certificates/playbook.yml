@@ -18,6 +18,7 @@
             names: [kubernetes, localhost]
             addresses: [10.96.0.1, 127.0.0.1]
             endpoint: "https://192.0.2.1:6443"
+            has_own_endpoint: false
             servers: {m1: "https://192.0.2.1:6443"}
           hosts:
             m1:

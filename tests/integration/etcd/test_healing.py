@@ -161,8 +161,8 @@ def test_script_deletes_no_snapshot_if_etcd_is_down(
 @pytest.mark.parametrize(
     ("kept_part", "message"),
     [
-        pytest.param(slice(None, -40), "no checksum", id="truncated"),
-        pytest.param(slice(600, None), "no checksum|does not match", id="start is missing"),
+        pytest.param(slice(None, -40), "no digest", id="truncated"),
+        pytest.param(slice(600, None), "no digest|does not match", id="start is missing"),
     ],
 )
 def test_script_detects_a_damaged_snapshot(
