@@ -1,0 +1,162 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the keys of a row of C(addons_extra) that describe a chart, and their checks."""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _names
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_name
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+
+OCI = "oci://"
+LONGEST_RELEASE = 53
+
+_NAME = r"[A-Za-z0-9][A-Za-z0-9._-]*"
+_HOST = rf"(?:{_NAME}|\[[0-9A-Fa-f:]+\])(?::[0-9]{{1,5}})?"
+_REFERENCE = re.compile(rf"{OCI}{_HOST}(?:/{_NAME})+")
+_REPOSITORY = re.compile(rf"https?://{_HOST}(?:/[A-Za-z0-9._~%+/-]*)?")
+_VERSION = re.compile(r"v?[0-9]+\.[0-9]+\.[0-9]+(?:-[0-9A-Za-z.-]+)?(?:\+[0-9A-Za-z.-]+)?")
+
+_Finding = tuple[str, str]
+"""What is wrong, beginning with the key, and the remedy."""
+
+
+class ChartError(Exception):
+    """A chart or its release cannot be used. The message has no secret."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Chart:
+    """A row without problems. The attributes are its keys, which docs/charts.md explains."""
+
+    release: str
+    namespace: str = "default"
+    chart: str = ""
+    version: str = ""
+    repository: str = ""
+    username: str = dataclasses.field(default="", repr=False)
+    password: str = dataclasses.field(default="", repr=False)
+    ca_file: str = ""
+    plain_http: bool = False
+    values: Mapping[str, Any] = dataclasses.field(default_factory=dict, repr=False)
+    values_files: Sequence[str] = ()
+
+    @classmethod
+    def of(cls, name: str, row: Mapping[str, Any]) -> Chart:
+        return cls(**{"release": str(name), **{key: plain(row[key]) for key in KEYS if key in row}})
+
+    @property
+    def title(self) -> str:
+        return f"{self.namespace}/{self.release}"
+
+    @property
+    def is_oci(self) -> bool:
+        return self.chart.startswith(OCI)
+
+    @property
+    def is_remote(self) -> bool:
+        return self.is_oci or bool(self.repository)
+
+
+KEYS = tuple(field.name for field in dataclasses.fields(Chart))
+
+_TYPES: dict[str, tuple[type, str]] = {
+    "values": (dict, "a mapping"),
+    "values_files": (list, "a list"),
+    "plain_http": (bool, "true or false"),
+}
+
+
+def path_of(name: str, directory: str) -> str:
+    return os.path.abspath(os.path.join(directory, os.path.expanduser(name)))
+
+
+def problems(name: str, row: Mapping[str, Any], *, directory: str) -> Iterator[Problem]:
+    """What is wrong with the keys of a chart. Relative paths begin at C(directory). No message quotes a URL, a login or a value."""
+    chart = Chart.of(name, row)
+    for what, remedy in [*_wrong_types(chart)] or [
+        *_wrong_names(chart),
+        *_wrong_source(chart, directory),
+        *_missing_files(chart, directory),
+    ]:
+        yield Problem(what=f"addons_extra.{show_name(str(name))}.{what}", remedy=remedy)
+
+
+def _wrong_types(chart: Chart) -> Iterator[_Finding]:
+    for key in KEYS:
+        kind, words = _TYPES.get(key, (str, "text"))
+        if (value := getattr(chart, key)) != () and not isinstance(value, kind):
+            remedy = "Put it in quotes" if kind is str and isinstance(value, (int, float)) else "Correct it, or remove the key"
+            yield f"{key} must be {words}, but it is {'empty' if value is None else type(value).__name__}", remedy
+
+
+def _wrong_names(chart: Chart) -> Iterator[_Finding]:
+    if len(chart.release) > LONGEST_RELEASE or not all(map(_names.is_label, chart.release.split("."))):
+        yield (
+            f"release is {show(chart.release)}, which Helm does not accept",
+            f"Set release to at most {LONGEST_RELEASE} lower-case letters, digits and hyphens",
+        )
+    if not _names.is_label(chart.namespace):
+        yield (
+            f"namespace is {show(chart.namespace)}, which Kubernetes does not accept",
+            "Use at most 63 lower-case letters, digits and hyphens",
+        )
+
+
+def _wrong_source(chart: Chart, directory: str) -> Iterator[_Finding]:
+    if chart.version and not _VERSION.fullmatch(chart.version):
+        yield f"version is {show(chart.version)}, which is no exact version", "Name one version, such as 1.2.3"
+    if chart.plain_http and not chart.is_oci:
+        yield f"plain_http is only for a chart that begins with {OCI}", "Remove it"
+    yield from _wrong_remote(chart) if chart.is_remote else _wrong_local(chart, directory)
+
+
+def _wrong_remote(chart: Chart) -> Iterator[_Finding]:
+    if not chart.version:
+        yield "version is missing, so two runs could install different charts", "Name one version, such as 1.2.3"
+    if bool(chart.username) != bool(chart.password):
+        yield f"{'password' if chart.username else 'username'} is missing", "Set both username and password, or neither"
+    if chart.repository.startswith(OCI) or (chart.is_oci and chart.repository):
+        yield "repository is not for a chart in a registry", f"Remove it, and set chart to {OCI}HOST/PATH/NAME"
+    elif chart.is_oci:
+        if not _REFERENCE.fullmatch(chart.chart):
+            yield f"chart is not {OCI}HOST/PATH/NAME", "Move a tag to version, and a login to username and password"
+    elif not _REPOSITORY.fullmatch(chart.repository):
+        yield "repository is not https://HOST/PATH", "Name the URL that 'helm repo add' takes. Move a login to username and password"
+    elif not re.fullmatch(_NAME, chart.chart):
+        yield "chart is no name of a chart", "Name it as the repository does, without a prefix and a slash"
+
+
+def _wrong_local(chart: Chart, directory: str) -> Iterator[_Finding]:
+    path = path_of(chart.chart, directory)
+    if not chart.chart:
+        yield "chart is missing", "Name a chart"
+    elif "://" in chart.chart:
+        yield "chart is a URL", "Set repository, chart and version. Or download the archive, and name its path"
+    elif not os.path.isfile(path) and not os.path.isfile(os.path.join(path, "Chart.yaml")):
+        yield (
+            f"chart is {show(chart.chart)}, which is neither a file nor a directory with a Chart.yaml",
+            f"Correct the path. A relative one begins at {directory}. For a chart of a repository, set repository",
+        )
+    else:
+        yield from (
+            (f"{key} has no effect on a local chart", "Remove it") for key in ("username", "password", "ca_file") if getattr(chart, key)
+        )
+
+
+def _missing_files(chart: Chart, directory: str) -> Iterator[_Finding]:
+    for key, name in [*(("values_files", one) for one in chart.values_files), *([("ca_file", chart.ca_file)] if chart.ca_file else [])]:
+        if not isinstance(name, str) or not name.isprintable():
+            yield f"{key} has something other than a path", "Name the file, and not its content"
+        elif not os.path.isfile(path_of(name, directory)):
+            yield (
+                f"{key} names {show(name)}, which is no file on the control node",
+                f"Correct the path. A relative one begins at {directory}",
+            )
