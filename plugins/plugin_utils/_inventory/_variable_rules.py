@@ -15,13 +15,14 @@ from typing import Any, Callable
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._timer_plan import is_calendar
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import ipv6_network, is_path, network
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import ipv6_network, is_domain, is_path, network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _further_images
 
 # Variables with a path on hosts. Other paths are derived from it, and systemd units contain it without quotes.
 HOST_PATHS = (
+    "addons_storage_directory",
     "cluster_binaries_directory",
     "container_runtime_archives",
     "etcd_data_directory",
@@ -122,6 +123,8 @@ _PASSPHRASE = Rule("a text of at least 16 characters", lambda value: value == ""
 
 RULES: Mapping[str, Rule] = {
     "addons_coredns_replicas": _numbers("a number of pods", 1),
+    "addons_ingress_certificate": Rule("the name of a Secret in kube-system", lambda value: value == "" or is_domain(value)),
+    "addons_ingress_replicas": _numbers("a number of pods", 1),
     "bundle_architectures": Rule("a list with amd64, arm64 or both", bool, each=False),
     "bundle_control_architecture": _texts("amd64 or arm64", re.compile(r"|amd64|arm64")),
     "bundle_images": _texts("an image with a tag, as NAME:TAG or NAME:TAG@DIGEST,", _further_images.REFERENCE),

@@ -27,6 +27,48 @@ addons_headlamp_resources:
   requests: {cpu: 50m, memory: 128Mi}
 addons_headlamp_template: headlamp.yml.j2
 
+# local-path-provisioner: each volume is a directory on one node.
+addons_storage: false
+addons_storage_directory: /var/lib/local-path
+addons_storage_reclaim_policy: Retain
+addons_storage_default_class: true
+addons_storage_image: "{{ cluster_topology.images.local_path_provisioner[__addons_image_source] }}"
+addons_storage_helper_image: "{{ cluster_topology.images.busybox[__addons_image_source] }}"
+addons_storage_resources:
+  requests: {cpu: 10m, memory: 32Mi}
+addons_storage_template: local-path.yml.j2
+
+# MetalLB in layer 2 mode gives these addresses to Services of type LoadBalancer.
+addons_load_balancer_addresses: []
+addons_load_balancer_controller_image: "{{ cluster_topology.images.metallb_controller[__addons_image_source] }}"
+addons_load_balancer_speaker_image: "{{ cluster_topology.images.metallb_speaker[__addons_image_source] }}"
+addons_load_balancer_resources:
+  requests: {cpu: 20m, memory: 64Mi}
+addons_load_balancer_template: metallb.yml.j2
+
+# Traefik, for Gateway API and Ingress.
+addons_ingress: false
+addons_ingress_host_ports: >-
+  {{ addons_load_balancer_addresses | quorate.kubernetes.as_list | length == 0 and not cluster_topology.has_cloud_provider }}
+addons_ingress_replicas: 2
+addons_ingress_certificate: ""
+addons_ingress_default_class: true
+addons_ingress_service_annotations: {}
+addons_ingress_flags: {}
+addons_ingress_image: "{{ cluster_topology.images.traefik[__addons_image_source] }}"
+addons_ingress_resources:
+  requests: {cpu: 100m, memory: 128Mi}
+addons_ingress_template: traefik.yml.j2
+
+# Your own add-ons, by name. Each has objects or a Helm chart.
+addons_extra: {}
+
+# Add-ons that a run may delete although another checkout has applied them. Set it for one run only: -e addons_remove=NAME
+addons_remove: []
+
+# The Helm binary of the control node.
+addons_helm: helm
+
 # Template of the RBAC rules that the components of the cluster need.
 addons_access_template: access.yml.j2
 

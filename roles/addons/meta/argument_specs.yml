@@ -15,6 +15,7 @@ argument_specs:
       addons_coredns:
         description:
           - Whether to run CoreDNS. If not, provide a DNS server at the tenth address of C(cluster_service_network), because pods ask that address.
+          - If you set it to false later, its objects stay in the cluster.
         type: bool
         default: true
       addons_coredns_replicas:
@@ -56,7 +57,7 @@ argument_specs:
       addons_metrics_server:
         description:
           - Whether to run metrics-server. C(kubectl top) and the HorizontalPodAutoscaler need it.
-          - If you set it to false later, the objects stay in the cluster.
+          - If you set it to false later, its objects are deleted.
         type: bool
         default: false
       addons_metrics_server_replicas:
@@ -84,7 +85,7 @@ argument_specs:
       addons_headlamp:
         description:
           - Whether to run the dashboard Headlamp. It has no permissions of its own, because people log in with their own token.
-          - If you set it to false later, the objects stay in the cluster.
+          - If you set it to false later, its objects are deleted.
         type: bool
         default: false
       addons_headlamp_image:
@@ -105,6 +106,150 @@ argument_specs:
           - Template of all Headlamp objects.
         type: str
         default: headlamp.yml.j2
+      addons_storage:
+        description:
+          - Whether to run local-path-provisioner, with the StorageClass C(local-path). Each volume is a directory on one node, never on a node of a pool.
+          - If you set it to false later, the provisioner is deleted. Volumes and their data stay.
+        type: bool
+        default: false
+      addons_storage_directory:
+        description:
+          - Directory of the volumes on each node. A change applies only to new volumes.
+        type: str
+        default: /var/lib/local-path
+      addons_storage_reclaim_policy:
+        description:
+          - What happens to a volume when its claim is deleted. V(Delete) deletes its data.
+          - Kubernetes cannot change it in a StorageClass, so run C(kubectl delete storageclass local-path) before you change it. Existing volumes keep their policy.
+        type: str
+        choices: [Retain, Delete]
+        default: Retain
+      addons_storage_default_class:
+        description:
+          - Whether claims that name no StorageClass get C(local-path).
+        type: bool
+        default: true
+      addons_storage_image:
+        description:
+          - Image of local-path-provisioner. By default the official one, as for O(addons_coredns_image).
+        type: str
+      addons_storage_helper_image:
+        description:
+          - BusyBox image of the pods that create and delete the directory of a volume. By default the official one, as for O(addons_coredns_image).
+        type: str
+      addons_storage_resources:
+        description:
+          - Resource requests and limits of the provisioner's pod.
+        type: dict
+        default:
+          requests:
+            cpu: 10m
+            memory: 32Mi
+      addons_storage_template:
+        description:
+          - Template of all local-path-provisioner objects.
+        type: str
+        default: local-path.yml.j2
+      addons_load_balancer_addresses:
+        description:
+          - Unused addresses in the network of the nodes, which MetalLB gives to Services of type LoadBalancer. Without any, MetalLB does not run.
+          - Each item is a range such as V(192.0.2.240-192.0.2.249), a network such as V(192.0.2.240/29), or one address. IPv6 needs dual stack.
+        type: list
+        elements: str
+        default: []
+      addons_load_balancer_controller_image:
+        description:
+          - Image of MetalLB's controller. By default the official one, as for O(addons_coredns_image).
+        type: str
+      addons_load_balancer_speaker_image:
+        description:
+          - Image of MetalLB's speaker. By default the official one, as for O(addons_coredns_image).
+        type: str
+      addons_load_balancer_resources:
+        description:
+          - Resource requests and limits of each MetalLB pod.
+        type: dict
+        default:
+          requests:
+            cpu: 20m
+            memory: 64Mi
+      addons_load_balancer_template:
+        description:
+          - Template of all MetalLB objects.
+        type: str
+        default: metallb.yml.j2
+      addons_ingress:
+        description:
+          - Whether to run Traefik, with the IngressClass, the GatewayClass and the shared Gateway C(traefik). It can read all Secrets.
+          - If you set it to false later, Traefik is deleted. Your routes and the definitions of Gateway API stay.
+        type: bool
+        default: false
+      addons_ingress_host_ports:
+        description:
+          - Whether Traefik runs on every worker, on its ports 80 and 443. Otherwise it has a Service of type LoadBalancer.
+          - By default true if the cluster has neither O(addons_load_balancer_addresses) nor a cloud provider.
+        type: bool
+      addons_ingress_replicas:
+        description:
+          - Number of Traefik pods behind the Service of type LoadBalancer. Their PodDisruptionBudget allows one to be unavailable.
+        type: int
+        default: 2
+      addons_ingress_certificate:
+        description:
+          - Name of a TLS Secret in C(kube-system). With it, the shared Gateway also has the listener C(https).
+          - An Ingress, or a Gateway of your own, names its own Secret.
+        type: str
+        default: ""
+      addons_ingress_default_class:
+        description:
+          - Whether Traefik serves an Ingress that names no IngressClass.
+        type: bool
+        default: true
+      addons_ingress_service_annotations:
+        description:
+          - Annotations of Traefik's Service, such as C(metallb.io/loadBalancerIPs) for a fixed address, or those of a cloud's load balancer.
+        type: dict
+        default: {}
+      addons_ingress_flags:
+        description:
+          - More flags of Traefik, in lower case and without the dashes, such as C(accesslog). They replace flags of the same name, and V(null) removes one.
+        type: dict
+        default: {}
+      addons_ingress_image:
+        description:
+          - Image of Traefik. By default the official one, as for O(addons_coredns_image).
+        type: str
+      addons_ingress_resources:
+        description:
+          - Resource requests and limits of a Traefik pod.
+        type: dict
+        default:
+          requests:
+            cpu: 100m
+            memory: 128Mi
+      addons_ingress_template:
+        description:
+          - Template of all Traefik objects.
+        type: str
+        default: traefik.yml.j2
+      addons_extra:
+        description:
+          - Your own add-ons, by name. Each has objects or a Helm chart. See docs/addons.md.
+          - What you remove from it is deleted, except volumes, claims, CustomResourceDefinitions and Namespaces.
+        type: dict
+        no_log: true
+        default: {}
+      addons_remove:
+        description:
+          - Names of add-ons whose objects a run may delete, although another checkout has applied them. Set it for one run, with C(-e).
+        type: list
+        elements: str
+        default: []
+      addons_helm:
+        description:
+          - Name or path of the Helm binary on the control node. Only charts need it.
+        type: str
+        default: helm
       addons_files:
         description:
           - Files, directories or patterns with your own manifests, relative to the inventory. They are read as C(kubectl apply -f) reads them.
