@@ -110,7 +110,7 @@ class ActionModule(_host_action.HostAction):
                 for entry in files:
                     part = by_digest[entry.digest]
                     rows[entry.artifact.path].update(offset=part.offset, length=part.length)
-                arguments["bundle"] = self._send(path)
+                arguments["bundle"] = self._send_bundle(path)
                 result["sent"] = sum(part.length for part in parts)
         answer = self._execute(settings, arguments, task_vars, result)
         result["changed"] = answer["changed"]
@@ -123,20 +123,16 @@ class ActionModule(_host_action.HostAction):
             result["observation"] = {**result["observation"], **({"files": renewed} if renewed else {})}
         result.update(_observation.with_updated_facts(result, task_vars))
 
-    def _send(self, path: str) -> str:
-        shell = self._connection._shell
-        if not shell.tmpdir:
-            self._make_tmp_path()
-        remote = shell.join_path(shell.tmpdir, _observe.BUNDLE + os.path.basename(path))
+    def _send_bundle(self, path: str) -> str:
+        remote = self.remote_path(_observe.BUNDLE + os.path.basename(path))
         try:
-            self._transfer_file(path, remote)
-            self._fixup_perms2((shell.tmpdir, remote), execute=False)
+            self.send(path, to=remote)
         except AnsibleError as error:
             raise ArtifactError(
                 f"Sending {os.path.getsize(path) / 1e6:.0f} MB to {remote} failed: {error}. Nothing was installed. Check that the file system of "
                 "remote_tmp has enough space, and run again."
             ) from error
-        return str(remote)
+        return remote
 
     def _execute(
         self, settings: Mapping[str, Any], arguments: dict[str, Any], task_vars: dict[str, Any], result: dict[str, Any]

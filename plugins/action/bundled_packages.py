@@ -72,25 +72,21 @@ class ActionModule(_host_action.HostAction):
         files = {file: str(bundle.verified(repository.in_bundle(file))) for file in chosen.values()}
         changed = bool(files) and given["state"] == "present"
         if changed and not self._task.check_mode:
-            answer = self._execute_module(MODULE, module_args={**arguments, "archive": self._send(files)}, task_vars=task_vars)
+            answer = self._execute_module(MODULE, module_args={**arguments, "archive": self._send_archive(files)}, task_vars=task_vars)
             if answer.get("failed"):
                 raise _base.Refused(f"Installing {', '.join(names)} from the bundle failed. {_reason(answer)}")
         plan = [printable(str(line)) for line in answer.get("plan") or ()]
         result = {"changed": changed, "has_repositories": True, "plan": plan, "packages": list(chosen)}
         return {**result, "diff": _diff.of_plan(plan)} if changed else result
 
-    def _send(self, files: Mapping[str, str]) -> str:
-        shell = self._connection._shell
-        if not shell.tmpdir:
-            self._make_tmp_path()
-        remote = str(shell.join_path(shell.tmpdir, "packages.tar"))
+    def _send_archive(self, files: Mapping[str, str]) -> str:
+        remote = self.remote_path("packages.tar")
         with tempfile.NamedTemporaryFile(prefix="quorate-packages-") as archive:
             with tarfile.open(archive.name, "w", dereference=True) as tar:
                 for name, path in files.items():
                     tar.add(path, name)
             try:
-                self._transfer_file(archive.name, remote)
-                self._fixup_perms2((shell.tmpdir, remote), execute=False)
+                self.send(archive.name, to=remote)
             except AnsibleError as error:
                 raise _base.Refused(
                     f"Sending the packages to {remote} failed: {error}. No package was changed. Check that the file system of remote_tmp has "

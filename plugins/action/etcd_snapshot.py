@@ -21,7 +21,6 @@ class ActionModule(_host_action.HostAction):
     """Run the module, and copy the snapshot to the control node if the task asks for it. The task sets its file name there, never the host."""
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        result: dict[str, Any] = {}
         arguments = dict(self._task.args)
         folder, keep = str(arguments.pop("destination", None) or ""), int(arguments.pop("destination_keep", None) or 0)
         sources = task_vars.get("ansible_inventory_sources") or []
@@ -31,14 +30,10 @@ class ActionModule(_host_action.HostAction):
         fetches = bool(folder) and not self._task.check_mode
         if fetches and self._connection.become:
             # The user that Ansible logs in as cannot read the snapshot itself.
-            self._make_tmp_path()
-            arguments["readable_copy"] = self._connection._shell.join_path(self._connection._shell.tmpdir, "snapshot.db")
-        try:
-            result.update(self._execute_module("quorate.kubernetes.etcd_snapshot", module_args=arguments, task_vars=task_vars))
-            if fetches and not result.get("failed"):
-                result.update(self._fetch(arguments, result, task_vars, folder=folder, keep=keep))
-        finally:
-            self._remove_tmp_path(self._connection._shell.tmpdir)
+            arguments["readable_copy"] = self.remote_path("snapshot.db")
+        result = self._execute_module("quorate.kubernetes.etcd_snapshot", module_args=arguments, task_vars=task_vars)
+        if fetches and not result.get("failed"):
+            result.update(self._fetch(arguments, result, task_vars, folder=folder, keep=keep))
         if result.get("changed") and not result.get("failed") and arguments.get("state", "present") == "present":
             path = (result.get("fetched") or {}).get("path") or f"{arguments['path']} on {self._task.delegate_to or self.notes.task.host}"
             self.notes.add(kind="snapshot", name=path, action="save", host=_journal.CONTROL_NODE)

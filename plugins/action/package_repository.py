@@ -66,12 +66,9 @@ class ActionModule(_host_action.HostAction):
         if self._task.check_mode:
             return f"{title}: download the packages"
         self._display.display(f"Downloading the packages of {title}")
-        shell = self._connection._shell
-        if not shell.tmpdir:
-            self._make_tmp_path()
-        self._execute({"dest": shell.tmpdir, "architectures": [directory.name], "names": names}, task_vars)
+        self._execute({"dest": self.remote_path(), "architectures": [directory.name], "names": names}, task_vars)
         with tempfile.TemporaryDirectory(dir=directory.parent) as work:
-            self._connection.fetch_file(shell.join_path(shell.tmpdir, f"{directory.name}.tar"), f"{work}/archive")
+            self._connection.fetch_file(self.remote_path(f"{directory.name}.tar"), f"{work}/archive")
             _packages.unpack(Path(work, "archive"), directory)
         sizes = [path.stat().st_size for path in directory.iterdir() if path.suffix in (".deb", ".rpm")]
         return f"{title}: {len(sizes)} packages, {sum(sizes) / 1e6:.0f} MB"

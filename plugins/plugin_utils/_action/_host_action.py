@@ -37,6 +37,18 @@ class HostAction(_base.Action):
 
     _requires_connection = True
 
+    def remote_path(self, *names: str) -> str:
+        """The temporary directory of this task on the host, or a path in it. Ansible removes the directory when the task ends."""
+        shell = self._connection._shell
+        if not shell.tmpdir:
+            self._make_tmp_path()
+        return str(shell.join_path(shell.tmpdir, *names))
+
+    def send(self, path: str, *, to: str) -> None:
+        """Copy a file of the control node to a L(remote_path), where modules can read it."""
+        self._transfer_file(path, to)
+        self._fixup_perms2((self.remote_path(), to), execute=False)
+
     def _execute_module(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
         """Run a module on the host. All remote executions of the collection's action plugins use this method."""
         self._use_pipelining()
