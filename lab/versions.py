@@ -49,8 +49,14 @@ DEFAULT: Mapping[str, str] = {
 PACKAGES = (*DEFAULT, *PER_MINOR_VERSION)
 # The lab has to build them, but its cluster does not need them. Official releases of metrics-server have no program.
 ONLY_FOR_TESTS = ("agnhost", "cloud_controller", "metrics_server", "otelcol_contrib")
-# Only the scenario large needs it, which builds it.
-ON_REQUEST = ("kwok",)
+# The images and definitions of the add-ons for volumes, addresses and ingress.
+ADDONS = tuple(
+    name
+    for name, package in _component_table.artifacts().items()
+    if any(kind in _component_table.ADDONS for file in package["files"].values() for kind in file["kinds"])
+)
+# The scenarios that need them build them.
+ON_REQUEST = ("kwok", *ADDONS)
 
 # The release of Kubernetes whose sources agnhost is built from.
 IMAGES_FROM_KUBERNETES = NEWEST["kubernetes"]

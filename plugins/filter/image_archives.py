@@ -47,15 +47,15 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _versions
 
 
 def image_archives(_input: Topology, *, host: str, further: bool = False) -> list[str]:
     folder = _input["binaries"]["kubernetes"].rsplit("/", 2)[0]
-    images = ["pause", "coredns"]
-    if "metrics_server" in _input["hosts"][host]["kinds"]:
-        images.append("metrics_server")
-    versions = {image: _input["versions"][image] for image in images}
+    used = _versions.used([["node", *_input["hosts"][host]["kinds"]]])
+    versions = {image: _input["versions"][image] for image in _version.IMAGES if image in used}
     if further:
         versions |= {name: image["version"] for name, image in _input["further_images"].items()}
     return [f"{folder}/{image}/{version}/{image}.tar" for image, version in versions.items()]

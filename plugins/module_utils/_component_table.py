@@ -39,6 +39,9 @@ OWN_NETWORK, OWN_PROXY = "own_network", "own_proxy"
 STATIC_CONTAINERD = "static_containerd"
 """The kind of the nodes that get the static build of containerd."""
 
+STORAGE, ADDRESSES, INGRESS = ADDONS = ("storage", "load_balancer_addresses", "ingress")
+"""Kinds of the nodes that can run an add-on. The variable C(addons_KIND) turns it on."""
+
 POLICY_ENGINE = "kube-network-policies"
 
 
@@ -115,7 +118,8 @@ class Package:
         name: name of the package.
         version: default version, or the default for each minor version of Kubernetes. Empty for a package of the operating system.
         source: where upstream has the files: C(url), C(member) and C(checksum), as in C(artifacts_extra). C(builds) has other builds of
-            the same files by name, each with its addresses and the C(kind) of the hosts that get it instead.
+            the same files by name, each with its addresses and the C(kind) of the hosts that get it instead. With C(control_node), the files
+            stay on the control node, and are the same for all architectures.
         components: components that run a program of the package.
         files: its other files, as in C(artifacts_extra).
     """
@@ -127,6 +131,11 @@ class Package:
     files: Mapping[str, Mapping[str, Any]] = dataclasses.field(default_factory=dict)
 
 
+def _image(name: str, version: str, *, kind: str) -> Package:
+    return Package(name=name, version=version, source={"image": True}, files={f"{name}.tar": {"kinds": [kind]}})
+
+
+_METALLB = "0.16.1"
 _STATIC_ARCHIVE = (
     "https://github.com/containerd/containerd/releases/download/v{version}/containerd-static-{version}-linux-{architecture}.tar.gz"
 )
@@ -219,7 +228,27 @@ PACKAGES = (
         source={"image": True},
         files={"coredns.tar": {"kinds": ["node"]}},
     ),
-    Package(name="metrics_server", version="0.9.0", source={"image": True}, files={"metrics_server.tar": {"kinds": ["metrics_server"]}}),
+    _image("metrics_server", "0.9.0", kind="metrics_server"),
+    _image("local_path_provisioner", "0.0.37", kind=STORAGE),
+    # For the pods in which local-path-provisioner creates and deletes directories.
+    _image("busybox", "1.38.0", kind=STORAGE),
+    _image("metallb_controller", _METALLB, kind=ADDRESSES),
+    _image("metallb_speaker", _METALLB, kind=ADDRESSES),
+    # Upstream has no file with only its CustomResourceDefinitions. The other objects of this one are not used.
+    Package(
+        name="metallb_definitions",
+        version=_METALLB,
+        source={"url": "https://raw.githubusercontent.com/metallb/metallb/v{version}/config/manifests/{file}", "control_node": True},
+        files={"metallb-native.yaml": {"kinds": [ADDRESSES]}},
+    ),
+    _image("traefik", "3.7.20", kind=INGRESS),
+    # The version in go.mod of Traefik.
+    Package(
+        name="gateway_api",
+        version="1.6.3",
+        source={"url": "https://github.com/kubernetes-sigs/gateway-api/releases/download/v{version}/{file}", "control_node": True},
+        files={"standard-install.yaml": {"kinds": [INGRESS]}},
+    ),
     Package(
         name="containerd",
         version="2.4.2",
@@ -336,7 +365,7 @@ PACKAGES = (
             ),
         ),
     ),
-    Package(name="pause", version="3.10", source={"image": True}, files={"pause.tar": {"kinds": ["node"]}}),
+    _image("pause", "3.10", kind="node"),
     Package(
         name="node_exporter",
         version="1.13.1",
@@ -470,6 +499,11 @@ def options() -> list[str]:
 def former_runtime(kinds: Collection[str], names: Collection[str]) -> list[str]:
     """Those of the named components that belong to a container runtime which a host of these kinds no longer has."""
     return [one.name for one in components() if one.name in names and set(one.kinds) & set(RUNTIMES).difference(kinds)]
+
+
+def on_control_node() -> list[str]:
+    """The packages whose files no host gets."""
+    return [package.name for package in PACKAGES if package.source.get("control_node")]
 
 
 def package_of_component() -> dict[str, str]:

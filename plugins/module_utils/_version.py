@@ -92,13 +92,13 @@ class Image:
 
     Attributes:
         tagged: template of the reference by tag, with {version}.
-        pinned: template of the reference by digest, with {digest}.
         digests: digest of the manifest list, by version, as C(crane digest REFERENCE) prints it.
+        pinned: template of the reference by digest.
     """
 
     tagged: str
-    pinned: str
     digests: Mapping[str, str]
+    pinned: str = "{tagged}@{digest}"
 
     def references(self, version: str, pinned: str = "") -> dict[str, str]:
         """References of the image, by value of artifacts_images. An image from an archive has no registry digest, so its reference is a tag.
@@ -107,13 +107,18 @@ class Image:
         """
         tagged = self.tagged.format(version=version)
         digest = pinned or self.digests.get(version)
-        return {"archives": tagged, "registry": self.pinned.format(version=version, digest=digest) if digest else tagged}
+        return {"archives": tagged, "registry": self.pinned.format(tagged=tagged, digest=digest) if digest else tagged}
 
 
 IMAGES: Mapping[str, Image] = {
+    "pause": Image(
+        tagged="registry.k8s.io/pause:{version}",
+        # With both a tag and a digest containerd does not pin its sandbox image, and kubelet may delete it.
+        pinned="registry.k8s.io/pause@{digest}",
+        digests={"3.10": "sha256:ee6521f290b2168b6e0935a181d4cff9be1ac3f505666ef0e3c98fae8199917a"},
+    ),
     "coredns": Image(
         tagged="registry.k8s.io/coredns/coredns:v{version}",
-        pinned="registry.k8s.io/coredns/coredns:v{version}@{digest}",
         digests={
             "1.13.1": "sha256:9b9128672209474da07c91439bf15ed704ae05ad918dd6454e5b6ae14e35fee6",
             "1.14.7": "sha256:7efd3c635b03efd68c4e8398fc45f0d993d0e9ab016f72c1cefb0fd6d01aa286",
@@ -122,19 +127,33 @@ IMAGES: Mapping[str, Image] = {
     ),
     "metrics_server": Image(
         tagged="registry.k8s.io/metrics-server/metrics-server:v{version}",
-        pinned="registry.k8s.io/metrics-server/metrics-server:v{version}@{digest}",
         digests={
             "0.9.0": "sha256:d9862115e7c7881280d3d75ca26bda8ffc0fc213315979575bf23ce9826205c0",
             "0.9.1": "sha256:9b0ba1926e1d3089673f45461c3c1416109dea33b3ba3434048defd380df329b",
         },
     ),
-    "pause": Image(
-        tagged="registry.k8s.io/pause:{version}",
-        # With both a tag and a digest containerd does not pin its sandbox image, and kubelet may delete it.
-        pinned="registry.k8s.io/pause@{digest}",
-        digests={"3.10": "sha256:ee6521f290b2168b6e0935a181d4cff9be1ac3f505666ef0e3c98fae8199917a"},
+    "local_path_provisioner": Image(
+        tagged="docker.io/rancher/local-path-provisioner:v{version}",
+        digests={"0.0.37": "sha256:e757967a5ec338f6a9b371c5a9688bedaa8c3578ea3dd4db329ea0084be0a86f"},
+    ),
+    "busybox": Image(
+        tagged="docker.io/library/busybox:{version}",
+        digests={"1.38.0": "sha256:a46257e06c82ad85242d0d38077d0a52d9896389ca60a1a59d3463db586e5fa4"},
+    ),
+    "metallb_controller": Image(
+        tagged="quay.io/metallb/controller:v{version}",
+        digests={"0.16.1": "sha256:f51ab515de9ccd20dc3dccb093e48df8adddac019326c456f449e55ba91b6420"},
+    ),
+    "metallb_speaker": Image(
+        tagged="quay.io/metallb/speaker:v{version}",
+        digests={"0.16.1": "sha256:16561e96531e1852d5c229ad7fae6e994dcfa983ff7f4de6b6208b34a4e2ddbc"},
+    ),
+    "traefik": Image(
+        tagged="docker.io/library/traefik:v{version}",
+        digests={"3.7.20": "sha256:8301d6f60957a422f98918aacf2b01482abde3e74ead3719aabdb7c64045fe28"},
     ),
 }
+"""Nodes import archives in this order. Another order would change the unit container-images of existing clusters."""
 
 ETCD_KNOWN = ("3.5", "3.6", "3.7")
 # Versions that this collection can run: it sets flags that etcd 3.5 does not have. A newer etcd can be downgraded to these.

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, TypedDict, cast
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import ADDONS, STORAGE
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 
 FACT = "cluster_topology"
@@ -45,6 +46,7 @@ class Host(TypedDict):
     - the container runtime of a node: containerd, crio or docker; and static_containerd with container_runtime_static
     - each option of the role node that turns a component on, such as node_metrics
     - on masters, metrics_server with addons_metrics_server, and pool_approver if the cluster has pools
+    - on nodes, each add-on that is on: storage, load_balancer_addresses and ingress
     - from the network: network_policy, virtual_address and etcd_balancer. own_network and own_proxy take away the components that name them in C(unless)
     """
 
@@ -223,6 +225,12 @@ def hosts_of(variables: Mapping[str, Any]) -> dict[str, Host]:
     """The hosts of the cluster. A play without the role cluster has none."""
     topology = find(variables)
     return topology.get("hosts") or {} if topology else {}
+
+
+def kinds_of_pools(topology: Topology) -> list[str]:
+    """The kinds that the machines of all pools have, whatever their settings. They are replaceable, so they keep no volumes."""
+    of_master = topology["hosts"][topology["masters"][0]]["kinds"]
+    return [*topology["network"]["node_kinds"], *(kind for kind in ADDONS if kind in of_master and kind != STORAGE)]
 
 
 def copy_of(variables: Mapping[str, Any]) -> Topology:

@@ -299,7 +299,8 @@ def versions() -> str:
             address = address.replace(placeholder, value)
         address = f"`{address.replace('{file}', 'FILE')}`" if address else "a container image"
         files = " ".join(f"`{file}`" for file in package["files"])
-        lines.append(f"| `{name}/{version}/amd64` | {files} | {address} |")
+        architecture = "any" if package.get("control_node") else "amd64"
+        lines.append(f"| `{name}/{version}/{architecture}` | {files} | {address} |")
         for build, about in package.get("builds", {}).items():
             files = " ".join(f"`{file}.{build}`" for file in package["files"])
             lines.append(

@@ -14,6 +14,8 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
 
 ARCHITECTURES = ("amd64", "arm64")
+ANY = "any"
+"""The architecture in the key of a file that stays on the control node."""
 _ALIASES = {"x86_64": "amd64", "aarch64": "arm64"}
 _MACHINES = {architecture: machine for machine, architecture in _ALIASES.items()}
 # Names of packages, versions and files become parts of paths and URLs.
@@ -77,6 +79,7 @@ class Target:
         architecture: name of the architecture in Go or in the kernel.
         destination: folder on the host. Each version of each package has a folder of its own below it.
         images: whether archives of container images are needed.
+        control_node: whether to add the files that the control node needs for such a host.
     """
 
     kinds: frozenset[str] | None
@@ -84,6 +87,7 @@ class Target:
     architecture: str
     destination: str
     images: bool
+    control_node: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -126,7 +130,7 @@ def expand(packages: Mapping[str, Any], target: Target) -> tuple[Artifact, ...]:
     artifacts: list[Artifact] = []
     wrong: list[str] = []
     for name, package in packages.items():
-        if package.get("image") and not target.images:
+        if (package.get("image") and not target.images) or (package.get("control_node") and not target.control_node):
             continue
         files = {file: about or {} for file, about in (package.get("files") or {}).items()}
         needed = {file: about for file, about in files.items() if _needs(target.kinds, about)}
@@ -137,7 +141,7 @@ def expand(packages: Mapping[str, Any], target: Target) -> tuple[Artifact, ...]:
         if bad:
             wrong.append(_wrong_name(name, version, bad[0]))
             continue
-        values = {"package": name, "version": version, "architecture": architecture}
+        values = {"package": name, "version": version, "architecture": ANY if package.get("control_node") else architecture}
         builds = _builds(package, target.kinds)
         for file, about in needed.items():
             try:
@@ -167,11 +171,11 @@ def _wrong_name(package: str, version: str, bad: str) -> str:
 
 
 def _artifact(about: Mapping[str, Any], values: Mapping[str, str], destination: str) -> Artifact:
-    places = {**values, "machine": _MACHINES[values["architecture"]]}
+    places = {**values, "machine": _MACHINES.get(values["architecture"], ANY)}
     return Artifact(
         **values,
         folder=posixpath.join(destination, values["package"], values["version"]),
-        mode="0644" if about.get("image") else str(about.get("mode") or "0755"),
+        mode="0644" if about.get("image") or about.get("control_node") else str(about.get("mode") or "0755"),
         url=_filled(about.get("url"), places),
         member=_filled(about.get("member"), places),
         checksum=_filled(about.get("checksum"), places),

@@ -149,11 +149,9 @@ def _is_version(version: str, *, of: str) -> bool:
 
 def _files(
     catalogue: Mapping[str, Any], versions: Mapping[str, str], *, architectures: Iterable[str], kinds: frozenset[str] | None
-) -> Iterator[Artifact]:
-    for architecture in dict.fromkeys(architectures):
-        yield from _plan.expand(
-            catalogue, _plan.Target(kinds=kinds, versions=versions, architecture=architecture, destination="/", images=True)
-        )
+) -> list[Artifact]:
+    targets = (_plan.Target(kinds, versions, one, destination="/", images=True, control_node=True) for one in architectures)
+    return list(dict.fromkeys(artifact for target in targets for artifact in _plan.expand(catalogue, target)))
 
 
 def _manifest(package: str, version: str) -> Artifact:

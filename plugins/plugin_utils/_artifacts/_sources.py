@@ -183,7 +183,8 @@ class Resolver:
         paths = {artifact: self._cached(artifact) for artifact in artifacts}
         with self.cache.locked(origin.url):
             if not all(map(self._is_cached, artifacts)):
-                if self._check:
+                # A preview needs the content of the files that the control node reads itself.
+                if self._check and artifacts[0].architecture != _plan.ANY:
                     return self._resolve_dry(artifacts, origin)
                 with self._memory.sharing_failure(f"download {origin.url} for {self._lock_file.path}"):
                     self._download(origin, siblings or artifacts)

@@ -10,20 +10,17 @@ import itertools
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.modules import artifacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _cache, _pins
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _standalone
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _programs
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _artifact_settings, _programs
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _further_images, _network, _system_packages, _versions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _pool_settings, _templates
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _pool_settings
 
-_STAND_IN = "bundle"
+_ANY_BUNDLE = "bundle"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -92,16 +89,16 @@ def needs(
     topology = _cluster_topology.copy_of(task_vars)
     found, seen = [], set()
     for given, kinds, own_architectures in _machines(templar, task_vars, topology, architectures):
-        variables = {**given, "cluster_topology": topology, "role_path": str(_templates.ROLES / "artifacts"), **replaced}
-        evaluator = _expressions.Evaluator(templar, variables)
-        own = {name: evaluator.for_roles(name) for name in sorted(evaluator.given()) if _is_setting(name)}
+        variables = {**given, "cluster_topology": topology, **replaced}
+        own = _artifact_settings.given(templar, variables)
         if (key := repr((own, kinds, own_architectures))) in seen:
             continue
         seen.add(key)
         # Only a host can show whether its kernel supports NetworkPolicies.
         kinds = [*kinds, _network.POLICY] if "node" in kinds and topology["network"]["policy"] == "auto" else kinds
-        variables.update(own, inventory_hostname=_STAND_IN, cluster_topology={**topology, "hosts": {_STAND_IN: {"kinds": kinds}}})
-        near, far = (_arguments(templar, {**variables, "artifacts_bundle": bundle}) for bundle in ("", _STAND_IN))
+        near, far = (
+            _artifact_settings.arguments(templar, {**variables, **own, "artifacts_bundle": one}, kinds=kinds) for one in ("", _ANY_BUNDLE)
+        )
         lock = _cache.LockFile(near["lock_file"] or "", _cache.Cache(near["cache"])).read()
         sets = version_sets(topology, versions, pinned=lock)
         found += [
@@ -126,10 +123,6 @@ def system_packages(templar: Any, task_vars: Mapping[str, Any]) -> dict[str, lis
     return _system_packages.by_manager(found) if found else {}
 
 
-def _is_setting(name: str) -> bool:
-    return name.startswith("artifacts_") and name in _expressions.known().specs
-
-
 def _machines(
     templar: Any, task_vars: Mapping[str, Any], topology: Topology, architectures: Sequence[str]
 ) -> Iterator[tuple[Mapping[str, Any], list[str], Sequence[str]]]:
@@ -139,16 +132,11 @@ def _machines(
         yield {**_ansible.raw_variables(hostvars, name), "hostvars": hostvars}, host["kinds"], architectures
     for name, settings in _pool_settings.of_pools(templar, task_vars).items() if topology["pools"] else ():
         machine = _pool_settings.evaluator(templar, task_vars, {**settings, "inventory_dir": topology["inventory_directory"]})
-        yield machine.given(), _pool_settings.kinds(machine, topology["network"]["node_kinds"]), topology["pools"][name]["architectures"]
-
-
-def _arguments(templar: Any, variables: Mapping[str, Any]) -> dict[str, Any]:
-    """What the role artifacts gives its module, so that a bundle has exactly what a run asks for."""
-    given = _expressions.Evaluator(templar, variables).evaluate(_expressions.task_arguments("artifacts/tasks/install.yml", "artifacts"))
-    result = ArgumentSpecValidator(artifacts.ARGUMENT_SPEC).validate(given.value)
-    if result.error_messages:
-        raise ArtifactError(result.error_messages[0])
-    return {**result.validated_parameters, "delivery": "push"}
+        yield (
+            machine.given(),
+            _pool_settings.kinds(machine, _cluster_topology.kinds_of_pools(topology)),
+            topology["pools"][name]["architectures"],
+        )
 
 
 def _need(
@@ -159,7 +147,7 @@ def _need(
     *,
     digests: Mapping[tuple[str, str], str],
 ) -> Need:
-    wanted, everything = _programs.expand({**far, **target, "images": True}, {})
+    wanted, everything = _programs.expand({**far, **target, "images": True}, {}, control_node=True)
     has_archives = near["images"] and near["source"] != "official"
     files, archives, images = [], {}, []
     for one in wanted:

@@ -89,7 +89,7 @@ class Definition:
             "address": _model.ADDRESS_MARK,
             "address_ipv6": "",
             "kinds": _pool_settings.kinds(
-                _pool_settings.evaluator(self._action._templar, self._task_vars, own), self._topology["network"]["node_kinds"]
+                _pool_settings.evaluator(self._action._templar, self._task_vars, own), _cluster_topology.kinds_of_pools(self._topology)
             ),
             "labels": self._pool["labels"],
             # The approver creates the Node with those of the pool. As flags of kubelet, each change of them would restart it.

@@ -19,8 +19,10 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sou
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure
 
 
-def expand(settings: Mapping[str, Any], observation: Observation) -> tuple[tuple[_plan.Artifact, ...], tuple[_plan.Artifact, ...]]:
-    """The files that a host needs, and all files of their packages."""
+def expand(
+    settings: Mapping[str, Any], observation: Observation, *, control_node: bool = False
+) -> tuple[tuple[_plan.Artifact, ...], tuple[_plan.Artifact, ...]]:
+    """The files that a host needs, and all files of their packages. C(control_node) adds those that stay on the control node."""
     architecture = settings["architecture"] or observation.get("platform", {}).get("architecture") or ""
 
     def target(kinds: frozenset[str] | None) -> _plan.Target:
@@ -30,6 +32,7 @@ def expand(settings: Mapping[str, Any], observation: Observation) -> tuple[tuple
             architecture=architecture,
             destination=settings["destination"],
             images=settings["images"],
+            control_node=control_node,
         )
 
     packages = settings["packages"]

@@ -96,7 +96,8 @@ def topology(
     scale = _scale.grown(inventory.scale, nodes=len(inventory.nodes), in_pools=_pool_checks.maximum(inventory), chosen=chosen)
     by_size = _size_table.settings(size=scale.size, without_pools=scale.without_pools, masters=len(masters))
     events = etcd if _separates_events(inventory, by_size) else ()
-    binaries = {name: f"{programs}/{name}/{version}" for name, version in versions.items() if name not in _version.IMAGES}
+    without_binaries = {*_version.IMAGES, *_component_table.on_control_node()}
+    binaries = {name: f"{programs}/{name}/{version}" for name, version in versions.items() if name not in without_binaries}
     network = _network.network(inventory, binaries=binaries)
     hosts = {host: _host(inventory, host, programs=programs, network=network, events=host in events) for host in inventory.hosts}
     return Topology(
@@ -234,6 +235,7 @@ def _host(inventory: Inventory, host: str, *, programs: str, network: Network, e
         "worker": worker,
         **{option: (master or worker or member) and bool(inventory.of(host, option, False)) for option in _component_table.options()},
         "metrics_server": master and bool(inventory.of(host, "addons_metrics_server", False)),
+        **dict.fromkeys(_addons(inventory), master or worker),
         "pool_approver": master and bool(inventory.of(host, "cluster_pools", {})),
         **{name: (master or worker) and inventory.option(host, "container_runtime_name") == name for name in _component_table.RUNTIMES},
         _component_table.STATIC_CONTAINERD: (master or worker) and bool(inventory.of(host, "container_runtime_static", False)),
@@ -272,6 +274,11 @@ def _host(inventory: Inventory, host: str, *, programs: str, network: Network, e
             or "containerd" in inventory.of(host, "artifacts_extra", {}),
         ),
     )
+
+
+def _addons(inventory: Inventory) -> list[str]:
+    """A master applies the add-ons, so its variables count for all nodes."""
+    return [kind for kind in _component_table.ADDONS if any(inventory.of(host, f"addons_{kind}", False) for host in inventory.masters)]
 
 
 def _moved_ports(inventory: Inventory, host: str, network: Network) -> list[int]:

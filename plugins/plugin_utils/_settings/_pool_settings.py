@@ -104,11 +104,11 @@ def _misplaced(settings: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
             yield problem
 
 
-def kinds(machine: _expressions.Evaluator, of_network: Sequence[str]) -> list[str]:
+def kinds(machine: _expressions.Evaluator, of_cluster: Sequence[str]) -> list[str]:
     """The kinds of a machine, like those of a host in the topology."""
     options = [name for name in _component_table.options() if name not in NOT_FOR_POOLS and machine.for_roles(name)]
     options += [_component_table.STATIC_CONTAINERD] if machine.for_roles("container_runtime_static") else []
-    return ["node", "worker", machine.for_roles("container_runtime_name"), *options, *of_network]
+    return ["node", "worker", machine.for_roles("container_runtime_name"), *options, *of_cluster]
 
 
 def given_names(machine: _expressions.Evaluator) -> list[str]:

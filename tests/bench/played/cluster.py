@@ -76,7 +76,8 @@ class Cluster:
         """Gets host, module, arguments and answer after each call."""
         for minor in MINORS:
             for package, entry in _component_table.artifacts().items():
-                (programs := folder / "programs" / package / _component_table.versions(minor)[package] / "amd64").mkdir(
+                architecture = "any" if entry.get("control_node") else "amd64"
+                (programs := folder / "programs" / package / _component_table.versions(minor)[package] / architecture).mkdir(
                     parents=True, exist_ok=True
                 )
                 for name in entry["files"]:
