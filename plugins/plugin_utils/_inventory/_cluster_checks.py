@@ -20,7 +20,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
     network,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network, _pool_checks, _version_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _application_checks,
+    _network,
+    _pool_checks,
+    _version_checks,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import KUBERNETES, Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import Subnets
 
@@ -38,6 +43,7 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     yield from _api_problems(inventory)
     yield from _log_problems(inventory)
     yield from _events_problems(inventory)
+    yield from _application_checks.problems(inventory)
 
 
 def _problem(name: str, *, reason: str, remedy: str = "") -> Problem:

@@ -67,6 +67,11 @@ def settings(given: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
     return {name: values.get("settings", {}) for name, values in _valid(given)}
 
 
+def networks(inventory: Inventory) -> dict[str, str]:
+    """The network of each pool, as the inventory has it."""
+    return {name: values["network"] for name, values in _valid(_given(inventory))}
+
+
 def maximum(inventory: Inventory) -> int:
     """How many nodes all pools may have together."""
     return sum(max(0, values["maximum"]) for _name, values in _valid(_given(inventory)))
@@ -92,11 +97,11 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
 
 def warnings(inventory: Inventory) -> Iterator[str]:
     """Networks that a firewall would block. They are no errors, because rules of the user may accept them."""
-    networks = {f"the pool {name}": network(values["network"]) for name, values in _valid(_given(inventory))}
-    if not networks:
+    pooled = {f"the pool {name}": network(text) for name, text in networks(inventory).items()}
+    if not pooled:
         return
-    of_hosts = [(show_hosts(hosts), json.loads(value), networks) for value, hosts in inventory.values(FIREWALL).items()]
-    everyone = {**networks, **{show_hosts([host]): network(f"{inventory.address(host)}/32") for host in inventory.hosts}}
+    of_hosts = [(show_hosts(hosts), json.loads(value), pooled) for value, hosts in inventory.values(FIREWALL).items()]
+    everyone = {**pooled, **{show_hosts([host]): network(f"{inventory.address(host)}/32") for host in inventory.hosts}}
     of_pools = [(f"the pool {name}", own.get(FIREWALL), everyone) for name, own in settings(_given(inventory)).items()]
     for owner, texts, peers in (*of_hosts, *of_pools):
         accepted = [parsed for text in texts if (parsed := network(text))] if isinstance(texts, list) else []

@@ -52,6 +52,8 @@ _LINE = re.compile(r".*\S.*")
 _LOG_ENDPOINT = re.compile(r"|https?://[^\s/]+(/\S*)?|syslog\+(tls|tcp)://[^\s/:]+:\d+")
 _ADMISSION_PLUGIN = re.compile(r"[A-Z][A-Za-z]*")
 _MINOR_VERSION = re.compile(r"(kubernetes|etcd)=[0-9]+\.[0-9]+")
+# Traefik ignores the case, so another spelling would not replace a flag of the template.
+_TRAEFIK_FLAG = re.compile(r"[a-z][^\sA-Z=]*")
 _NAMESPACE = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
 
 
@@ -101,6 +103,11 @@ def _is_plugin_config(item: Mapping[str, Any]) -> bool:
     return _ADMISSION_PLUGIN.fullmatch(name) is not None and (value is None or isinstance(value, Mapping))
 
 
+def _is_traefik_flag(item: Mapping[str, Any]) -> bool:
+    [(name, value)] = item.items()
+    return _TRAEFIK_FLAG.fullmatch(name) is not None and not isinstance(value, Mapping)
+
+
 def _are_renewable(value: Any) -> bool:
     names = [name.strip() for name in str(value).split(",")]
     return {*names} <= {"", _pki_model.ALL, *_pki_model.COMPONENTS}
@@ -124,6 +131,7 @@ _PASSPHRASE = Rule("a text of at least 16 characters", lambda value: value == ""
 RULES: Mapping[str, Rule] = {
     "addons_coredns_replicas": _numbers("a number of pods", 1),
     "addons_ingress_certificate": Rule("the name of a Secret in kube-system", lambda value: value == "" or is_domain(value)),
+    "addons_ingress_flags": Rule("a flag in lower case and without dashes, such as log.level, with a value or a list", _is_traefik_flag),
     "addons_ingress_replicas": _numbers("a number of pods", 1),
     "bundle_architectures": Rule("a list with amd64, arm64 or both", bool, each=False),
     "bundle_control_architecture": _texts("amd64 or arm64", re.compile(r"|amd64|arm64")),

@@ -50,7 +50,9 @@ addons_load_balancer_template: metallb.yml.j2
 addons_ingress: false
 addons_ingress_host_ports: >-
   {{ addons_load_balancer_addresses | quorate.kubernetes.as_list | length == 0 and not cluster_topology.has_cloud_provider }}
-addons_ingress_replicas: 2
+addons_ingress_replicas: >-
+  {{ [2, cluster_topology.nodes | map('extract', cluster_topology.hosts) | rejectattr('taints') | list | length
+  or cluster_topology.masters | length] | min }}
 addons_ingress_certificate: ""
 addons_ingress_default_class: true
 addons_ingress_service_annotations: {}

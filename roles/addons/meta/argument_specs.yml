@@ -154,6 +154,7 @@ argument_specs:
         description:
           - Unused addresses in the network of the nodes, which MetalLB gives to Services of type LoadBalancer. Without any, MetalLB does not run.
           - Each item is a range such as V(192.0.2.240-192.0.2.249), a network such as V(192.0.2.240/29), or one address. IPv6 needs dual stack.
+          - Addresses that end in C(.0) or C(.255) are not used.
         type: list
         elements: str
         default: []
@@ -191,9 +192,9 @@ argument_specs:
         type: bool
       addons_ingress_replicas:
         description:
-          - Number of Traefik pods behind the Service of type LoadBalancer. Their PodDisruptionBudget allows one to be unavailable.
+          - Number of Traefik pods behind the Service of type LoadBalancer. Each needs a node of its own.
+          - By default two, or one if only one node can run them. Their PodDisruptionBudget allows one to be unavailable.
         type: int
-        default: 2
       addons_ingress_certificate:
         description:
           - Name of a TLS Secret in C(kube-system). With it, the shared Gateway also has the listener C(https).
