@@ -39,6 +39,7 @@ action_groups:
     - fact_check
     - flannel_network
     - group_host
+    - helm_release
     - history_info
     - host_facts
     - host_reset

@@ -1,0 +1,80 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: connects the control node and its Helm to an API server."""
+
+from __future__ import annotations
+
+import ssl
+import urllib.parse
+from collections.abc import Sequence
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _run_folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._helm import Helm
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._model import ChartError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _kubeconfig
+
+AUTHORITY = "kubernetes"
+PROBE_SECONDS = 5.0
+_LAST = "charts/server"
+
+
+class Unreachable(ChartError):
+    """No API server answers the control node."""
+
+
+def servers(topology: Topology) -> list[str]:
+    """The endpoint, and then each master by each of its addresses."""
+    api = topology["api"]
+    outside = [f"https://{name}:{api['port']}" for master in topology["masters"] if (name := topology["hosts"][master]["outside"])]
+    return list(dict.fromkeys(map(str, [api["endpoint"], *outside, *api["servers"].values()])))
+
+
+def connect(candidates: Sequence[str], *, store: _authority.AuthorityStore, helm: Helm, minutes: int) -> _client.Client:
+    """A client of the first server that is ready. Helm then uses the same one."""
+    pair = store.issue(authority=AUTHORITY, common_name=_api.INSTALLER, organizations=[_api.INSTALLER_GROUP], minutes=minutes)
+    context = _context(pair, str(helm.folder / "identity.pem"))
+    server = _first_ready(candidates, context)
+    config = _kubeconfig.Kubeconfig(
+        cluster="cluster", server=server, others=(), common_name=_api.INSTALLER, organizations=(), trusted=pair.trusted
+    )
+    _local.write_private(helm.environment["KUBECONFIG"], _kubeconfig.render(config, certificate=pair.certificate, key=pair.key).encode())
+    # The proxy of the user is for downloads.
+    direct = helm.environment.get("NO_PROXY") or helm.environment.get("no_proxy", "")
+    helm.environment["NO_PROXY"] = f"{direct},{urllib.parse.urlsplit(server).hostname}"
+    return _client.Client(server, context=context)
+
+
+def _context(pair: _authority.IssuedPair, path: str) -> ssl.SSLContext:
+    """That of the modules needs Linux."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.load_verify_locations(cadata=pair.trusted)
+    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
+    _local.write_private(path, f"{pair.certificate}\n{pair.key}".encode())
+    context.load_cert_chain(path)
+    _local.remove(path)
+    return context
+
+
+def _first_ready(candidates: Sequence[str], context: ssl.SSLContext) -> str:
+    last, reasons = _run_folder.read(_LAST), []
+    for server in sorted(candidates, key=lambda one: one != last):
+        client = _client.Client(server, context=context, timeout=PROBE_SECONDS)
+        try:
+            # One that has answered in this run may only be busy.
+            client.wait_ready(PROBE_SECONDS * 2 if server == last else 0)
+        except _client.KubernetesError as error:
+            reasons.append(f"{server}: {one_line(str(error).split(' s: ', 1)[-1].partition('. Does ')[0])}")
+        else:
+            _run_folder.write(_LAST, server)
+            return server
+        finally:
+            client.close()
+    raise Unreachable(
+        f"Helm runs on the control node, which reaches no API server that is ready: {'; '.join(reasons)}. "
+        "Open this port for the control node, or set cluster_api_endpoint to an address that it reaches."
+    )
