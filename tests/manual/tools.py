@@ -7,7 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from lab import golang, paths, platform, setup
+from lab import golang, helm, paths, platform, setup
 from lab.process import LabError, as_root, run_long
 
 # The package kubelogin of conda-forge is another project, for Azure.
@@ -20,7 +20,7 @@ COMMANDS = ("curl", "jq", "openssl")
 
 
 def directory() -> Path:
-    """The directory with helm and kubelogin, unless the machine has its own helm."""
+    """The directory with helm and kubelogin."""
     return paths.cache().lab / "manual/bin"
 
 
@@ -31,13 +31,9 @@ def install() -> None:
         # By default its package sets up a server, and fails without PostgreSQL.
         subprocess.run(as_root(["debconf-set-selections"]), input=b"glewlwyd glewlwyd/config_type select No configuration\n", check=True)
     setup.install_missing((*ISSUER_PACKAGES, *COMMANDS), cache=cache)
-    # micromamba refuses a prefix that exists, so it comes first.
-    if not shutil.which("helm") and not (directory() / "helm").exists():
-        if not shutil.which("micromamba"):
-            raise LabError("the scenario manual needs helm, or micromamba to install it from conda-forge")
-        shutil.rmtree(directory().parent, ignore_errors=True)
-        command = ["micromamba", "create", "--yes", f"--prefix={directory().parent}", "--channel=conda-forge", "kubernetes-helm"]
-        run_long(command, label="helm", log=cache.build / "helm.log")
+    directory().mkdir(parents=True, exist_ok=True)
+    (directory() / "helm").unlink(missing_ok=True)
+    (directory() / "helm").symlink_to(helm.install(cache))
     # kubectl finds its plugin oidc-login by this name.
     plugin = directory() / "kubectl-oidc_login"
     if not plugin.exists():
