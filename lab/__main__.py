@@ -16,7 +16,7 @@ from .binaries import Builder
 from .conformance import command as conformance
 from .podman import Lab, parallel
 from .process import LabError, locked, print_status
-from .versions import ON_REQUEST, ONLY_FOR_TESTS, PACKAGES, packages_to_build
+from .versions import ADDONS, ON_REQUEST, ONLY_FOR_TESTS, PACKAGES, packages_to_build
 
 
 def parser() -> argparse.ArgumentParser:
@@ -39,6 +39,9 @@ def parser() -> argparse.ArgumentParser:
         "--build", action="store_true", help="build from Go modules, even if there are official releases"
     )
     commands.choices["binaries"].add_argument("--tests", action="store_true", help="also the packages that only tests need")
+    commands.choices["binaries"].add_argument(
+        "--addons", action="store_true", help="also the images and definitions of the optional add-ons"
+    )
     commands.add_parser("runtimes", help="build CRI-O and Docker, which only the scenario runtimes needs")
     commands.add_parser("image", help="create the image of the containers, if it is missing")
     hosts = commands.add_parser("hosts", help="create the hosts of an inventory")
@@ -77,7 +80,8 @@ def run_command(options: argparse.Namespace) -> None:
             Builder(cache).write_locks(packages)
         else:
             if not options.only:
-                unwanted = (*ON_REQUEST, *(() if options.tests else ONLY_FOR_TESTS))
+                unwanted = {*ON_REQUEST, *(() if options.tests else ONLY_FOR_TESTS)}
+                unwanted -= {*ADDONS, "metrics_server"} if options.addons else set()
                 packages = [item for item in packages if item[0] not in unwanted or requested[item[0]]]
             builder = Builder(cache, find_downloads=lambda _missing: {}) if options.build else Builder(cache)
             builder.ensure(packages, architectures=options.architecture or [platform.architecture()])

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Creates container images with one static program, as docker-archive files. It needs no container engine and no registry."""
+"""Creates container images with one program, as docker-archive files. It needs no container engine and no registry."""
 
 from __future__ import annotations
 
@@ -11,22 +11,29 @@ import json
 import struct
 import tarfile
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 # What "setcap cap_net_bind_service=+ep" writes: revision 2 with the effective bit, then the permitted and inheritable sets. See capabilities(7).
 BIND_SERVICE = {"SCHILY.xattr.security.capability": struct.pack("<5I", 0x02000001, 1 << 10, 0, 0, 0).decode("ascii")}
 
+ROOT = "0:0"
+USUAL_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+
 
 @dataclass(frozen=True)
 class Image:
-    """An image with one program in its root directory."""
+    """An image with one program."""
 
     name: str
-    program: str
-    architecture: str
+    program: str  # its path below the root directory; empty if the image has only a shell
+    architecture: str = ""
+    entrypoint: Sequence[str] | None = None  # by default the program
     command: Sequence[str] = ()
     user: str = "65532:65532"
     binds_low_ports: bool = False  # whether the program has the file capability for it
+    path: str = "/"  # the variable PATH
+    has_shell: bool = False  # whether it has BusyBox and the C library
+    scripts: Mapping[str, str] = field(default_factory=dict)  # their texts, by path
 
 
 def _tar(members: Sequence[tuple[str, int, bytes | None]], *, file_headers: Mapping[str, str] | None = None) -> bytes:
@@ -44,29 +51,31 @@ def _tar(members: Sequence[tuple[str, int, bytes | None]], *, file_headers: Mapp
     return buffer.getvalue()
 
 
-def docker_archive(image: Image, program: bytes) -> bytes:
-    """An archive for podman load and ctr images import."""
+def docker_archive(image: Image, program: bytes, *, base: Sequence[bytes] = ()) -> bytes:
+    """An archive for podman load and ctr images import. `base` are the layers below that of the program."""
+    programs = {image.program: program} if image.program else {}
+    programs |= {name: text.encode() for name, text in image.scripts.items()}
     layer = _tar(
-        [("etc", 0o755, None), ("tmp", 0o1777, None), (image.program, 0o755, program)],
+        [("etc", 0o755, None), ("tmp", 0o1777, None), *((name, 0o755, content) for name, content in programs.items())],
         file_headers=BIND_SERVICE if image.binds_low_ports else None,
     )
-    layer_digest = hashlib.sha256(layer).hexdigest()
+    layers = {hashlib.sha256(one).hexdigest(): one for one in (*base, layer)}
     config = {
         "architecture": image.architecture,
         "config": {
             "Cmd": list(image.command),
-            "Entrypoint": [f"/{image.program}"],
-            "Env": ["PATH=/"],
+            "Entrypoint": [f"/{image.program}"] if image.entrypoint is None else list(image.entrypoint),
+            "Env": [f"PATH={image.path}"],
             "User": image.user,
             "WorkingDir": "/",
         },
         "created": "1970-01-01T00:00:00Z",
-        "history": [{"created": "1970-01-01T00:00:00Z", "created_by": "quorate lab"}],
+        "history": [{"created": "1970-01-01T00:00:00Z", "created_by": "quorate lab"}] * len(layers),
         "os": "linux",
-        "rootfs": {"diff_ids": [f"sha256:{layer_digest}"], "type": "layers"},
+        "rootfs": {"diff_ids": [f"sha256:{digest}" for digest in layers], "type": "layers"},
     }
     config_text = json.dumps(config, sort_keys=True).encode()
     config_name = f"{hashlib.sha256(config_text).hexdigest()}.json"
-    layer_name = f"{layer_digest}/layer.tar"
-    manifest = json.dumps([{"Config": config_name, "Layers": [layer_name], "RepoTags": [image.name]}]).encode()
-    return _tar([(config_name, 0o644, config_text), (layer_name, 0o644, layer), ("manifest.json", 0o644, manifest)])
+    files = {f"{digest}/layer.tar": content for digest, content in layers.items()}
+    manifest = json.dumps([{"Config": config_name, "Layers": list(files), "RepoTags": [image.name]}]).encode()
+    return _tar([(name, 0o644, content) for name, content in {config_name: config_text, **files, "manifest.json": manifest}.items()])

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import importlib.util
 import os
 import re
@@ -14,12 +15,12 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
-from . import golang, platform, setup
-from .archive import Image, docker_archive
+from . import golang, layers, platform, setup
+from .archive import docker_archive
 from .paths import Cache
-from .process import as_root, locked, print_status, run, run_long
-from .programs import COREDNS, GO_PACKAGES, IMAGE_NAMES, Recipe, coredns_main, files, go_mod, lock, recipe, staging_modules
-from .versions import LOCKS
+from .process import LabError, as_root, locked, print_status, run, run_long
+from .programs import COREDNS, GO_PACKAGES, IMAGES, Recipe, coredns_main, files, go_mod, imports_of_types, lock, recipe, staging_modules
+from .versions import LOCKS, OVERRIDES
 
 PAUSE = Path(__file__).parent / "pause.c"
 # The compiler of another architecture, and its packages.
@@ -89,19 +90,74 @@ class Builder:
         self.cache.build.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory(dir=self.cache.build, prefix=f"{package}-") as name:
             folder = Path(name)
-            if download:
-                programs = download(folder)
-            elif package == "pause":
-                programs = [self._build_pause(folder, architecture=architecture)]
-            else:
-                programs = self._build_with_go(recipe(package, version), folder, architecture=architecture)
-            if package in IMAGE_NAMES:
-                programs = [_create_image(package, version=version, architecture=architecture, program=programs[0])]
+            programs = download(folder) if download else self._build(package, version, folder, architecture=architecture)
+            if package in IMAGES:
+                programs = [self._create_image(package, version, folder, architecture=architecture, programs=programs)]
             target = self.cache.artifact(package=package, version=version, architecture=architecture)
             target.mkdir(parents=True, exist_ok=True)
             for program in programs:
-                program.chmod(0o755 if program.suffix != ".tar" else 0o644)
+                program.chmod(0o644 if program.suffix in (".tar", ".yaml") else 0o755)
                 os.replace(program, target / program.name)
+
+    def _build(self, package: str, version: str, folder: Path, *, architecture: str) -> list[Path]:
+        if package in IMAGES and IMAGES[package].has_shell and architecture != platform.architecture():
+            raise LabError(f"cannot create the image of {package} for {architecture}: run the lab on such a machine")
+        if package == "busybox":
+            if version != OVERRIDES[package]:
+                raise LabError(
+                    f"cannot create the image of busybox {version}: the lab takes it from Debian, which has {OVERRIDES[package]}"
+                )
+            return []
+        if package == "pause":
+            return [self._build_pause(folder, architecture=architecture)]
+        if package == "traefik":
+            return [self._fetch_traefik(version, folder, architecture=architecture)]
+        if (build := recipe(package, version)).types:
+            return [self._generate(build, folder)]
+        return self._build_with_go(build, folder, architecture=architecture)
+
+    def _create_image(self, package: str, version: str, folder: Path, *, architecture: str, programs: Sequence[Path]) -> Path:
+        image = dataclasses.replace(IMAGES[package], name=IMAGES[package].name.format(version=version), architecture=architecture)
+        base = []
+        if image.has_shell:
+            layers.write_debian(folder / "shell.tar", packages=(), links={}, log=self.cache.build / f"{package}-{version}-shell.log")
+            base.append((folder / "shell.tar").read_bytes())
+        archive = folder / f"{package}.tar"
+        archive.write_bytes(docker_archive(image, programs[0].read_bytes() if programs else b"", base=base))
+        return archive
+
+    def _fetch_traefik(self, version: str, folder: Path, *, architecture: str) -> Path:
+        """Module proxies lack a module that its build needs."""
+        if not shutil.which("micromamba"):
+            from .releases import download_traefik  # only now, because it needs Ansible
+
+            return download_traefik(version, folder, architecture=architecture)
+        command = [
+            "micromamba",
+            "create",
+            "--yes",
+            "--no-deps",
+            f"--prefix={folder / 'conda'}",
+            "--override-channels",
+            "--channel=conda-forge",
+        ]
+        run_long([*command, f"traefik=={version}"], label=f"traefik {version}", log=self.cache.build / f"traefik-{version}.log")
+        return folder / "conda/bin/traefik"
+
+    def _generate(self, build: Recipe, folder: Path) -> Path:
+        """Generate CustomResourceDefinitions from Go types."""
+        from .definitions import as_released  # only now, because it needs PyYAML
+
+        (generator,) = self._build_with_go(build, folder, architecture=platform.architecture())
+        env = dict(golang.environment(self.cache, architecture=platform.architecture(), cgo=False, go_mods=[folder / "go.mod"]))
+        # The generator runs the go command.
+        env["PATH"] = f"{Path(golang.toolchain(self.cache)).parent}:{env['PATH']}"
+        generated = run(
+            [str(generator), "crd", *(f"paths={path}" for path in build.types), "output:stdout"], env=env, cwd=folder, timeout=900
+        )
+        target = folder / files(build.package, build.version)[0]
+        target.write_text(as_released(generated.stdout, version=build.version), encoding="utf-8")
+        return target
 
     def _build_with_go(self, build: Recipe, folder: Path, *, architecture: str) -> list[Path]:
         package, version = lock(build)
@@ -139,6 +195,8 @@ class Builder:
         staging: tuple[str, ...] = ()
         if "k8s.io/kubernetes" in build.modules:
             staging = staging_modules(go_mods["k8s.io/kubernetes"].read_text(encoding="utf-8"))
+        if build.types:
+            (folder / "types.go").write_text(imports_of_types(build), encoding="utf-8")
         if COREDNS in build.modules:
             plugins = golang.sources_of(self.cache, COREDNS, build.version) / "core/plugin/zplugin.go"
             (folder / "main.go").write_text(coredns_main(plugins.read_text(encoding="utf-8")), encoding="utf-8")
@@ -188,19 +246,3 @@ def _rename(folder: Path, *, package: str, name: str) -> Path:
     """Rename a program. Go names it after the last part of its package path, which is server for etcd."""
     program = folder / re.sub(r"/v\d+$", "", package).rsplit("/", 1)[1]
     return program if program.name == name else program.rename(folder / name)
-
-
-def _create_image(package: str, *, version: str, architecture: str, program: Path) -> Path:
-    image = Image(
-        name=IMAGE_NAMES[package].format(version=version),
-        program=package,
-        architecture=architecture,
-        command=("pause",) if package == "agnhost" else (),
-        # Tests bind any port with agnhost, and need root to inspect a pod.
-        user="0:0" if package == "agnhost" else "65532:65532",
-        # As in the official image, so that the tests notice if its pods cannot start it.
-        binds_low_ports=package == "coredns",
-    )
-    archive = program.with_name(f"{package}.tar")
-    archive.write_bytes(docker_archive(image, program.read_bytes()))
-    return archive

@@ -8,6 +8,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from pathlib import Path
 
+# The lab also runs without Ansible, so it cannot import this from ansible_collections.
+from plugins.module_utils import _component_table
+
 
 @dataclass(frozen=True)
 class Cache:
@@ -36,7 +39,7 @@ class Cache:
         return self.lab / "ssh"
 
     def artifact(self, *, package: str, version: str, architecture: str) -> Path:
-        return self.artifacts / package / version / architecture
+        return self.artifacts / package / version / ("any" if package in _component_table.on_control_node() else architecture)
 
 
 def cache() -> Cache:

@@ -6,12 +6,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
+from functools import partial
 
 # The lab also runs without Ansible, so it cannot import this from ansible_collections.
 from plugins.module_utils import _component_table
 
+from .archive import ROOT, USUAL_PATH, Image
 from .process import LabError
 from .versions import IMAGES_FROM_KUBERNETES, PACKAGES, minor
 
@@ -34,6 +36,7 @@ class Recipe:
     cgo: tuple[str, ...] = ()  # architectures on which the program has parts in C
     libraries: tuple[str, ...] = ()  # Debian packages with the static C libraries that it links
     tags: tuple[str, ...] = ()  # build tags
+    types: tuple[str, ...] = ()  # Go packages from which its tool generates CustomResourceDefinitions
 
     @property
     def linker(self) -> str:
@@ -205,6 +208,35 @@ def _kube_network_policies(version: str) -> Recipe:
     return Recipe(package="kube_network_policies", version=version, tools=tools, modules={module: f"v{version}"})
 
 
+def _local_path_provisioner(version: str) -> Recipe:
+    module = "github.com/rancher/local-path-provisioner"
+    return Recipe(
+        package="local_path_provisioner",
+        version=version,
+        tools={"local-path-provisioner": module},
+        modules={module: f"v{version}"},
+        variables={"main.VERSION": f"v{version}"},
+    )
+
+
+METALLB = "go.universe.tf/metallb"
+
+
+def _metallb(program: str, version: str) -> Recipe:
+    return Recipe(package=f"metallb_{program}", version=version, tools={program: f"{METALLB}/{program}"}, modules={METALLB: f"v{version}"})
+
+
+def _definitions(package: str, module: str, folders: Iterable[str], version: str) -> Recipe:
+    generator = "sigs.k8s.io/controller-tools"
+    return Recipe(
+        package=package,
+        version=version,
+        tools={"controller-gen": f"{generator}/cmd/controller-gen"},
+        modules={module: f"v{version}", generator: "v0.21.0"},
+        types=tuple(f"{module}/{folder}" for folder in folders),
+    )
+
+
 def _default_recipe(package: str, version: str) -> Recipe:
     """Build instructions for all other packages. Their GitHub repository is a Go module with one program in its root directory."""
     artifact = _component_table.artifacts()[package]
@@ -212,7 +244,7 @@ def _default_recipe(package: str, version: str) -> Recipe:
     return Recipe(package=package, version=version, tools=dict.fromkeys(artifact["files"], module), modules={module: f"v{version}"})
 
 
-_RECIPES = {
+_RECIPES: Mapping[str, Callable[[str], Recipe]] = {
     "kubernetes": _kubernetes,
     "etcd": _etcd,
     "containerd": _containerd,
@@ -227,8 +259,13 @@ _RECIPES = {
     "cloud_controller": _cloud_controller,
     "kwok": _kwok,
     "kube_network_policies": _kube_network_policies,
+    "local_path_provisioner": _local_path_provisioner,
+    "metallb_controller": partial(_metallb, "controller"),
+    "metallb_speaker": partial(_metallb, "speaker"),
+    "metallb_definitions": partial(_definitions, "metallb_definitions", METALLB, ("api/v1beta1", "api/v1beta2")),
+    "gateway_api": partial(_definitions, "gateway_api", "sigs.k8s.io/gateway-api", ("apis/v1", "apis/v1beta1")),
 }
-GO_PACKAGES = tuple(name for name in PACKAGES if name != "pause")
+GO_PACKAGES = tuple(name for name in PACKAGES if name not in ("busybox", "pause", "traefik"))
 
 
 def recipe(package: str, version: str) -> Recipe:
@@ -258,24 +295,55 @@ def go_mod(build: Recipe, *, staging: tuple[str, ...] = ()) -> str:
     return "\n".join(lines) + "\n"
 
 
+def imports_of_types(build: Recipe) -> str:
+    """A Go file that makes go mod tidy keep the modules of the types."""
+    imports = "".join(f'\t_ "{path}"\n' for path in build.types)
+    return f"// The types from which controller-gen generates CustomResourceDefinitions.\npackage types\n\nimport (\n{imports})\n"
+
+
 def staging_modules(text: str) -> tuple[str, ...]:
     """Modules in the source tree of Kubernetes. Its go.mod requires them as v0.0.0, so they have to be replaced."""
     return tuple(sorted(set(re.findall(r"^\s*(k8s\.io/[a-z0-9-]+) v0\.0\.0$", text, re.MULTILINE))))
 
 
-IMAGE_NAMES: Mapping[str, str] = {
-    "pause": "registry.k8s.io/pause:{version}",
-    "coredns": "registry.k8s.io/coredns/coredns:v{version}",
-    "metrics_server": "registry.k8s.io/metrics-server/metrics-server:v{version}",
-    "agnhost": "registry.k8s.io/e2e-test-images/agnhost:{version}",
-    "cloud_controller": "localhost/cloud-controller:{version}",
+# They start like the official images, so that the tests notice if a pod could not.
+IMAGES: Mapping[str, Image] = {
+    "pause": Image("registry.k8s.io/pause:{version}", "pause"),
+    "coredns": Image("registry.k8s.io/coredns/coredns:v{version}", "coredns", binds_low_ports=True),
+    "metrics_server": Image("registry.k8s.io/metrics-server/metrics-server:v{version}", "metrics_server"),
+    # Tests bind any port with agnhost, and need root to inspect a pod.
+    "agnhost": Image("registry.k8s.io/e2e-test-images/agnhost:{version}", "agnhost", command=("pause",), user=ROOT),
+    "cloud_controller": Image("localhost/cloud-controller:{version}", "cloud_controller"),
+    "local_path_provisioner": Image(
+        "docker.io/rancher/local-path-provisioner:v{version}",
+        "usr/bin/local-path-provisioner",
+        entrypoint=(),
+        command=("/usr/bin/local-path-provisioner",),
+        user=ROOT,
+        path=USUAL_PATH,
+    ),
+    "metallb_controller": Image("quay.io/metallb/controller:v{version}", "controller", user=ROOT, path=USUAL_PATH),
+    "metallb_speaker": Image("quay.io/metallb/speaker:v{version}", "speaker", user=ROOT, path=USUAL_PATH),
+    "busybox": Image("docker.io/library/busybox:{version}", "", entrypoint=(), command=("sh",), user=ROOT, path=USUAL_PATH, has_shell=True),
+    "traefik": Image(
+        "docker.io/library/traefik:v{version}",
+        "usr/local/bin/traefik",
+        entrypoint=("/entrypoint.sh",),
+        command=("traefik",),
+        user=ROOT,
+        path=USUAL_PATH,
+        has_shell=True,
+        scripts={"entrypoint.sh": '#!/bin/sh\ncase $1 in -*) exec traefik "$@" ;; *) exec "$@" ;; esac\n'},
+    ),
 }
 
 
 def files(package: str, version: str) -> tuple[str, ...]:
     """Names of the files that a package consists of."""
-    if package in IMAGE_NAMES:
+    if package in IMAGES:
         return (f"{package}.tar",)
+    if package in _component_table.on_control_node():
+        return tuple(_component_table.artifacts()[package]["files"])
     return tuple(recipe(package, version).tools)
 
 

@@ -23,6 +23,7 @@ from .process import LabError, print_status
 DIGESTS = Path(__file__).resolve().parents[1] / "roles/artifacts/files/digests.txt"
 # Seconds. A busy machine must not be taken for an unreachable server, because building takes much longer.
 TIMEOUT = 10.0
+BUILD_INSTEAD = "To build it from Go modules instead, run 'python3 -m lab binaries --build'."
 
 # Hosts get CoreDNS as an image. The lab makes this image from the official program, so it does not have to read from a registry.
 COREDNS = "https://github.com/coredns/coredns/releases/download/v{version}/coredns_{version}_linux_{architecture}.tgz"
@@ -30,6 +31,8 @@ CATALOGUE: Mapping[str, Any] = {
     **_component_table.artifacts(),
     "coredns": {"url": COREDNS, "member": "{file}", "checksum": f"{COREDNS}.sha256", "files": {"coredns": {}}},
 }
+
+TRAEFIK = "https://github.com/traefik/traefik/releases/download/v{version}/traefik_v{version}"
 
 
 def downloads(missing: Sequence[Item], *, catalogue: Mapping[str, Any] = CATALOGUE, digests: Path = DIGESTS) -> dict[Item, Download]:
@@ -56,9 +59,23 @@ def downloads(missing: Sequence[Item], *, catalogue: Mapping[str, Any] = CATALOG
     return found
 
 
+def download_traefik(version: str, folder: Path, *, architecture: str) -> Path:
+    """The official program. The collection has only the digest of an image, so upstream's checksum file verifies it."""
+    package = {
+        "url": TRAEFIK + "_linux_{architecture}.tar.gz",
+        "member": "{file}",
+        "checksum": f"{TRAEFIK}_checksums.txt",
+        "files": {"traefik": {}},
+    }
+    files = _files("traefik", version, architecture, catalogue={"traefik": package})
+    return _download(files, DIGESTS, folder, accepted=["traefik"], remedy="To take it from conda-forge instead, install micromamba.")[0]
+
+
 def _files(package: str, version: str, architecture: str, *, catalogue: Mapping[str, Any]) -> tuple[Artifact, ...]:
     packages = {name: entry for name, entry in catalogue.items() if name == package}
-    target = _plan.Target(kinds=None, versions={package: version}, architecture=architecture, destination="/", images=False)
+    target = _plan.Target(
+        kinds=None, versions={package: version}, architecture=architecture, destination="/", images=False, control_node=True
+    )
     try:
         return tuple(one for one in _plan.expand(packages, target) if not one.build)
     except ArtifactError as error:
@@ -80,7 +97,9 @@ def _unreachable_servers(artifacts: Iterable[Artifact]) -> set[str]:
     return {server for server, answer in answers.items() if not (answer.done() and answer.result())}
 
 
-def _download(artifacts: Sequence[Artifact], digests: Path, folder: Path) -> list[Path]:
+def _download(
+    artifacts: Sequence[Artifact], digests: Path, folder: Path, *, accepted: Sequence[str] = (), remedy: str = BUILD_INSTEAD
+) -> list[Path]:
     """Download the files of a package into a folder. A file with a wrong digest is deleted, and is an error."""
     settings = {
         "source": "official",
@@ -90,7 +109,7 @@ def _download(artifacts: Sequence[Artifact], digests: Path, folder: Path) -> lis
         "cache": str(folder),
         "lock_file": "",
         "digests": str(digests),
-        "accept_unpinned": [],
+        "accept_unpinned": accepted,
     }
     memory = _run_memory.RunMemory(str(folder / "run"), host="lab")
     resolver = _sources.Resolver(settings, check=False, progress=print_status, memory=memory)
@@ -98,6 +117,4 @@ def _download(artifacts: Sequence[Artifact], digests: Path, folder: Path) -> lis
         return [Path(file.source) for file in resolver.resolve(artifacts, everything=artifacts, observed={})]
     except ArtifactError as error:
         name = f"{artifacts[0].package} {artifacts[0].version}"
-        raise LabError(
-            f"cannot download {name}:\n{error}\nTo build it from Go modules instead, run 'python3 -m lab binaries --build'."
-        ) from error
+        raise LabError(f"cannot download {name}:\n{error}\n{remedy}") from error

@@ -15,8 +15,9 @@ from .process import LabError
 
 LOCKS = Path(__file__).parent / "go"
 
-# Later versions of flannel_cni cannot be built as a Go module. lab/group_vars/all.yml has the same version.
-OVERRIDES: Mapping[str, str] = {"flannel_cni": "0.9.1"}
+# Later versions of flannel_cni cannot be built as a Go module. BusyBox is that of Debian 12, and Traefik that of conda-forge.
+# lab/group_vars/all.yml has the same versions.
+OVERRIDES: Mapping[str, str] = {"busybox": "1.35.0", "flannel_cni": "0.9.1", "traefik": "3.7.1"}
 
 # Hosts of the lab run containerd.
 OTHER_RUNTIMES = ("cri_dockerd", "crio", "docker")

@@ -8,10 +8,9 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
-from .. import platform
+from .. import layers, platform
 from ..binaries import Builder
 from ..versions import packages_to_build
-from . import layers
 from .build import Build
 from .registry import Image
 

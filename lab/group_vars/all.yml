@@ -34,5 +34,5 @@ workers_kube_proxy_config: {conntrack: {maxPerCore: 0, min: 0}}
 # A negative oom_score_adj needs CAP_SYS_RESOURCE, which the container may lack.
 container_runtime_config: {plugins: {io.containerd.cri.v1.runtime: {restrict_oom_score_adj: true}}}
 
-# The last version of flannel_cni that can be built as a Go module.
-cluster_versions: {flannel_cni: 0.9.1}
+# The last version of flannel_cni that can be built as a Go module, the BusyBox of Debian 12, and the Traefik of conda-forge.
+cluster_versions: {flannel_cni: 0.9.1, busybox: 1.35.0, traefik: 3.7.1}

@@ -228,7 +228,7 @@ PACKAGES = (
         source={"image": True},
         files={"coredns.tar": {"kinds": ["node"]}},
     ),
-    _image("metrics_server", "0.9.0", kind="metrics_server"),
+    _image("metrics_server", "0.9.1", kind="metrics_server"),
     _image("local_path_provisioner", "0.0.37", kind=STORAGE),
     # For the pods in which local-path-provisioner creates and deletes directories.
     _image("busybox", "1.38.0", kind=STORAGE),

@@ -10,7 +10,7 @@ import sys
 from dataclasses import dataclass
 from pathlib import Path
 
-from lab import paths, platform
+from lab import paths, platform, versions
 
 from .environments import ansible_environment
 from .lab_command import ROOT
@@ -21,7 +21,7 @@ ANSIBLE = "2.19"
 # What the user writes. All other files of an inventory come from runs.
 SOURCES = ("hosts.yml", "group_vars")
 # Only tests use them, and the cluster of the scenario does not.
-NOT_INSTALLED = ("agnhost", "cloud_controller", "kwok", "metrics_server", "node_exporter", "otelcol_contrib")
+NOT_INSTALLED = ("agnhost", "cloud_controller", "kwok", "metrics_server", "node_exporter", "otelcol_contrib", *versions.ADDONS)
 
 
 @dataclass(frozen=True)

@@ -14,7 +14,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.lab.conformance import focus, hosts, layers, registry, results, suite
+from ansible_collections.quorate.kubernetes.lab import layers
+from ansible_collections.quorate.kubernetes.lab.conformance import focus, hosts, registry, results, suite
 from ansible_collections.quorate.kubernetes.lab.process import LabError
 
 NAMES = (

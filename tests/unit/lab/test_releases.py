@@ -187,4 +187,5 @@ def test_most_programs_of_the_tests_are_downloaded(architecture: str, monkeypatc
         (*item, architecture) for item in packages_to_build({"kubernetes": [NEWEST["kubernetes"], PREVIOUS["kubernetes"]]})
     ]
     built = {package for package, _version, _architecture in set(wanted) - releases.downloads(wanted).keys()}
-    assert built == {"flannel", "flannel_cni", "pause", "metrics_server", "agnhost", "cloud_controller", "kwok"}
+    images = {"busybox", "local_path_provisioner", "metallb_controller", "metallb_speaker", "traefik"}
+    assert built == {*images, "flannel", "flannel_cni", "pause", "metrics_server", "agnhost", "cloud_controller", "kwok"}

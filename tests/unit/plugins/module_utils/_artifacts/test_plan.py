@@ -82,7 +82,7 @@ def test_static_containerd_has_the_same_paths_and_its_own_keys() -> None:
 
 
 def test_without_kinds_all_artifacts_are_selected() -> None:
-    artifacts = _plan.expand(CATALOGUE, target(kinds=None, images=True))
+    artifacts = _plan.expand(CATALOGUE, target(kinds=None, images=True, control_node=True))
     assert {f"{artifact.package}/{artifact.file}" for artifact in artifacts} == {
         f"{name}/{file}" for name, package in CATALOGUE.items() for file in package["files"]
     }

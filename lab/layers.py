@@ -11,8 +11,8 @@ import tarfile
 from collections.abc import Mapping, Sequence
 from pathlib import Path, PurePosixPath
 
-from .. import image
-from ..process import LabError, as_root, run, run_long
+from . import image
+from .process import LabError, as_root, run, run_long
 
 PROGRAM_FOLDERS = ("bin", "sbin", "usr/bin", "usr/sbin")
 UNUSED = ("./dev/", "./etc/apt/", "./usr/share/doc/", "./usr/share/locale/", "./usr/share/man/", "./var/cache/", "./var/lib/apt/")
