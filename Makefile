@@ -51,6 +51,9 @@ TESTED_ETCD = $(call version,NEWEST,etcd) $(call version,PREVIOUS,etcd)
 # The version of Kubernetes that the upgrade scenarios start from. Some other scenarios use it, too.
 UPGRADE_FROM = $(call version,PREVIOUS,kubernetes)
 
+# The version of runc that the scenario applications upgrades.
+OLD_RUNC = $(shell $(VENV)/bin/python -c 'from tests.manual.tools import OLD_RUNC; print(OLD_RUNC)')
+
 # The versions of Kubernetes in the scenario versions.
 WHOLE_RANGE = $(shell python3 -c 'from lab import versions; print(*versions.whole_range())')
 
@@ -58,7 +61,7 @@ WHOLE_RANGE = $(shell python3 -c 'from lab import versions; print(*versions.whol
 ARM64_PACKAGES := agnhost cni_plugins containerd coredns flannel flannel_cni kubernetes pause runc
 
 # The scenarios in LONG run only with test-all and test-next.
-LONG := air_gap arm64 cloud default distributions dual_stack events external heal journey kernel large manual members members_moved official one_master ordinary own_network policies pools reboot red_hat restore rotate runtimes server takeover team troubles upgrade_failure versions virtual_address
+LONG := air_gap applications arm64 cloud default distributions dual_stack events external heal journey kernel large manual members members_moved official one_master ordinary own_network policies pools reboot red_hat restore rotate runtimes server takeover team troubles upgrade_failure versions virtual_address
 SCENARIOS := $(patsubst molecule/%/molecule.yml,%,$(wildcard molecule/*/molecule.yml))
 CORE := $(filter-out $(LONG),$(SCENARIOS))
 # Of the programs that only tests need, `make test` builds these.
@@ -72,6 +75,14 @@ cluster: setup binaries ## build the cluster of INVENTORY in containers (default
 	$(LAB) hosts --inventory "$(INVENTORY)"
 	ANSIBLE_STDOUT_CALLBACK=quorate.kubernetes.quiet ansible-playbook -i "$(INVENTORY)" site.yml $(ARGS)
 	lab/welcome.sh "$(INVENTORY)"
+
+.PHONY: demo
+demo: setup ## run an application on inventories/lab: a Helm chart with a volume, HTTPS and autoscaling
+	@$(LAB) binaries --addons
+	helm=$$(python -m lab.helm)
+	{ cat lab/group_vars/demo.yml; echo "addons_helm: $$helm"; } >inventories/lab/group_vars/all/demo.yml
+	$(MAKE) cluster INVENTORY=inventories/lab
+	lab/demo.sh
 
 .PHONY: destroy
 destroy: venv ## remove all hosts of the lab, and the generated files of its inventories and of INVENTORY
@@ -180,6 +191,7 @@ molecule: tested-binaries ## test whole clusters in containers: SCENARIO=name (d
 	@$(if $(filter versions,$(SCENARIO)),$(LAB) binaries --kubernetes $(WHOLE_RANGE))
 	@$(if $(filter runtimes,$(SCENARIO)),$(LAB) runtimes)
 	@$(if $(filter arm64,$(SCENARIO)),$(LAB) binaries --architecture arm64 --only $(ARM64_PACKAGES))
+	@$(if $(filter applications,$(SCENARIO)),$(LAB) binaries --addons; $(LAB) binaries --only runc --runc $(OLD_RUNC))
 	@$(if $(filter large,$(SCENARIO)),$(LAB) binaries --only kwok)
 	@$(if $(filter manual,$(SCENARIO)),python -m tests.manual.tools)
 	QUORATE_TEST_INSTALL=$(INSTALL) tests/gate/molecule.sh $(or $(SCENARIO),$(CORE))

@@ -9,6 +9,7 @@ for inventory in "$@"; do
     # The CAs of a real cluster cannot be restored. Only inventories of the lab link these settings, because they use the lab's SSH key.
     if [ "$inventory/group_vars/all/lab.yml" -ef "$settings" ]; then
         rm -rf "$inventory"/{pki,snapshots,monitoring,status,user_data,*.kubeconfig,{artifacts.lock,cluster_versions,etcd_replaced,expelled_hosts,node_addresses,pool_tokens}.txt,.quorate-*,.pki-replaced,*.backup-*}
+        rm -f "$inventory/group_vars/all/demo.yml"
     else
         echo "$inventory has no link to lab/group_vars/all.yml, so it may belong to real hosts. Its generated files are kept." >&2
     fi

@@ -16,6 +16,7 @@ PACKAGES = (
     "podman", "runc", "netavark", "aardvark-dns", "iptables", "iproute2",  # containers
     "mmdebstrap", "openssh-client",  # their image, and access to them
     "gcc", "libc6-dev", "libseccomp-dev", "pkgconf",  # runc, flannel and pause have parts in C
+    "curl", "openssl",  # make demo
     "python3-venv", "ca-certificates",
 )  # fmt: skip
 TEST_PACKAGES = (

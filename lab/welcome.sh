@@ -26,6 +26,8 @@ What to try next:
         show whether the cluster is healthy, and write a page with its picture
     make cluster$argument
         run the playbook again: it changes nothing
+    make demo
+        run an application with a volume, HTTPS and autoscaling on inventories/lab
     .venv/bin/python -m lab kill NAME
         power a host off without a shutdown; "start" instead of "kill" powers it on
     kubectl --context admin@kubernetes-NAME get nodes

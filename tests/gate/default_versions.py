@@ -26,6 +26,7 @@ FOR_USERS: Mapping[str, Mapping[str, str]] = {
     "inventories/*/group_vars/all.yml": {"kubernetes": CLUSTER_VERSION},
     "README.md": ACCEPTED,
     "docs/downloads.md": ACCEPTED,
+    "docs/examples/guestbook/values.yaml": {"busybox": r"^image: .*busybox:"},
     "docs/get-started.md": {"kubernetes": CLUSTER_VERSION, **ACCEPTED},
     "docs/upgrades.md": {"kubernetes": CLUSTER_VERSION, "etcd": r'^ +etcd: "', "runc": r'^ +runc: "'},
 }

@@ -133,6 +133,7 @@ class Checker:
         files = {
             HOSTS: yaml.safe_dump(_cluster(block.page, files)),
             **dict.fromkeys(_brought(files), json.dumps(STAND_IN)),
+            **dict.fromkeys(_local_charts(files), json.dumps({"apiVersion": "v2", "name": "stand-in", "version": "1.0.0"})),
             **files,
         }
         for path, text in files.items():
@@ -167,6 +168,12 @@ def _brought(files: dict[str, str]) -> list[str]:
     """Manifests that the variables name by their file, and that the reader brings, such as those of a Helm chart."""
     lists = re.findall(r"^addons\w*_files: \[(.*)\]", "".join(files.values()), re.MULTILINE)
     return [f"inventory/{name}" for name in re.findall(r"\w[\w/-]*\.ya?ml", " ".join(lists))]
+
+
+def _local_charts(files: dict[str, str]) -> list[str]:
+    """A file for each chart that the variables name by a relative path."""
+    paths = re.findall(r"\bchart: ((?:\.\.|charts)/\w[\w.-]*)", "".join(files.values()))
+    return [f"inventory/{path}" if path.endswith(".tgz") else f"inventory/{path}/Chart.yaml" for path in paths]
 
 
 def _output(block: Block) -> Iterator[str]:

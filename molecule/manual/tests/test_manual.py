@@ -253,19 +253,6 @@ def image_on_workers(addresses, find_program):
     run_parallel(lambda name: pipe_file(addresses[name], file=archive, command=command), WORKERS)
 
 
-@pytest.mark.usefixtures("image_on_workers")
-def test_helm_chart_is_rendered_or_installed(reader, kubectl):
-    shutil.copytree(SCENARIO / "charts", reader.directory / "charts", dirs_exist_ok=True)
-    reader.follow("chart")
-    reader.follow("helm")
-    for namespace in ("default", "web"):
-        kubectl("rollout", "status", "deployment/web", f"--namespace={namespace}", "--timeout=100s")
-        found = json.loads(kubectl("get", "deployment/web", f"--namespace={namespace}", "--output=json"))
-        assert (found["metadata"]["labels"]["chart"], found["status"]["readyReplicas"]) == ("web-1.0.0", 2)
-    [release] = json.loads(reader.type("helm list --all-namespaces --output=json").output)
-    assert (release["namespace"], release["status"]) == ("web", "deployed")
-
-
 def shop_pod(kubectl):
     kubectl("rollout", "status", "deployment/shop", "--namespace=shop", "--timeout=100s")
     [name] = kubectl("get", "pods", "--namespace=shop", "--output=jsonpath={.items[*].metadata.name}").split()
@@ -274,15 +261,17 @@ def shop_pod(kubectl):
 
 def in_shop(hosts, command):
     """Run a command on w1 as the user of the application, in its volume as its container sees it. The image has no shell."""
-    [pid] = run_command(hosts["w1"], "pgrep --full '^[^ ]*agnhost netexec'").split()
+    [pid] = run_command(hosts["w1"], "pgrep --full '^[^ ]*agnhost pause'").split()
     return run_command(hosts["w1"], f"cd /proc/{pid}/root/data && setpriv --reuid=1000 --regid=1000 --clear-groups sh -c %s", command)
 
 
 @pytest.mark.usefixtures("image_on_workers")
-def test_application_has_https_and_a_volume(reader, kubectl, hosts):
-    run = reader.follow("application")
-    pod = shop_pod(kubectl)
-    assert run.output.endswith(pod), run.last_lines
+def test_own_manifests_run_an_application_with_a_volume(reader, kubectl, hosts):
+    run_command(hosts["w1"], "mkdir -p /srv/shop")
+    reader.write("inventory/manifests/shop.yml", (SCENARIO / "shop.yml").read_text(encoding="utf-8"))
+    reader.set(addons_files=["manifests"])
+    reader.type(f"{PLAYBOOK}site")
+    shop_pod(kubectl)
     in_shop(hosts, "echo paid >order")
     assert run_command(hosts["w1"], "cat /srv/shop/order") == "paid\n"
 

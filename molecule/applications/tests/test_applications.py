@@ -1,0 +1,225 @@
+"""The guestbook of docs/first-application.md, from empty hosts through a power cut and an upgrade until all is off again.
+
+Each test continues from the state that the previous one left. All that was typed and printed is in terminal.log, in the ephemeral directory.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import hashlib
+import json
+import os
+import ssl
+from pathlib import Path
+
+import pytest
+import yaml
+
+from lab import helm, paths
+from lab import inventory as lab_inventory
+from lab.versions import NEWEST
+from tests.cluster.guestbook import Guestbook, Writer
+from tests.cluster.hosts import run_command
+from tests.cluster.lab_command import run_lab_command
+from tests.cluster.playbook import assert_unchanged, smoke_test_results
+from tests.cluster.secrets import TEST_SECRET
+from tests.cluster.wait import wait_until, wait_until_empty
+from tests.manual import tools
+from tests.manual.reader import VARIABLES, Reader, blocks
+
+HOSTS = (Path(__file__).resolve().parents[1] / "inventory/hosts.yml").read_text(encoding="utf-8")
+PLAYBOOK = "ansible-playbook -i inventory/hosts.yml quorate.kubernetes."
+ADDRESS, GREETING, ENTRY = "192.168.77.240", "Hello 192.168.77.1, ", "Anna was here"
+# MetalLB elects the node by this hash. The volume is on the other one, so that the application outlives the power cut.
+ANNOUNCER, KEEPER = sorted(["w1", "w2"], key=lambda name: hashlib.sha256(f"{name}#{ADDRESS}".encode()).digest())
+
+
+@pytest.fixture(scope="session")
+def addresses():
+    return {name: host["ansible_host"] for group in yaml.safe_load(HOSTS).values() for name, host in group["hosts"].items()}
+
+
+@pytest.fixture
+def reader(inventory, find_program):
+    real = {"192.0.2.": "192.168.77.", "~/.ansible/collections": os.environ["ANSIBLE_COLLECTIONS_PATH"]}
+    path = [helm.install(paths.cache()).parent, find_program("kubernetes", "kubectl").parent, os.environ["PATH"]]
+    shell = {"PATH": os.pathsep.join(map(str, path)), "KUBECONFIG": str(inventory / "admin.kubeconfig"), "no_proxy": "*"}
+    return Reader(inventory.parent, real, shell)
+
+
+@pytest.fixture
+def guestbook(reader):
+    return Guestbook(ADDRESS, ssl.create_default_context(cafile=reader.directory / "example.crt"))
+
+
+@pytest.fixture
+def volume(api):
+    """The directory of the only volume."""
+    [found] = api.get("/api/v1/persistentvolumes")["items"]
+    return found["spec"]["local"]["path"]
+
+
+def add_variables_of_the_page(reader):
+    reader.do(blocks("guestbook")[1])
+    rows = reader.variables()["addons_extra"]
+    image = f"docker.io/library/busybox:{reader.variables()['cluster_versions']['busybox']}"
+    # The chart ignores the password, but the search for secrets does not.
+    rows["guestbook"]["values"] |= {"image": image, "nodeSelector": {"kubernetes.io/hostname": KEEPER}, "password": TEST_SECRET}
+    reader.set(addons_extra=rows)
+
+
+def ready_pods(api, selector):
+    """The node of each ready pod, by its name."""
+    return {
+        pod["metadata"]["name"]: pod["spec"]["nodeName"]
+        for pod in api.get("/api/v1/pods", query={"labelSelector": selector})["items"]
+        if "deletionTimestamp" not in pod["metadata"]
+        and any((one["type"], one["status"]) == ("Ready", "True") for one in pod["status"].get("conditions", []))
+    }
+
+
+def wait_for_traefik(api):
+    wait_until("Traefik on both workers", lambda: sorted(ready_pods(api, "k8s-app=traefik").values()) == ["w1", "w2"], within=180, every=1)
+
+
+def announcers(api):
+    return [one["status"]["node"] for one in api.get("/apis/metallb.io/v1beta1/servicel2statuses")["items"]]
+
+
+@contextlib.contextmanager
+def assert_no_write_is_lost(event, guestbook, report):
+    with Writer(guestbook) as writer:
+        writer.wait_for_writes()
+        yield
+        writer.wait_for_writes()
+    report(f"{event}: {writer.summary()}")
+    assert {*writer.acknowledged} - {*guestbook.read()} == set()
+
+
+def test_preview_of_empty_hosts(reader, inventory, hosts):
+    reader.write("inventory/hosts.yml", HOSTS)
+    reader.set(**yaml.safe_load(lab_inventory.SETTINGS.read_text(encoding="utf-8")))
+    reader.set(cluster_versions={"runc": tools.OLD_RUNC}, pki_archive_passphrase=TEST_SECRET)
+    reader.do(blocks("guestbook")[0])
+    add_variables_of_the_page(reader)
+    run = reader.type(f"{PLAYBOOK}site --check --diff")
+    assert [name for name in ("local-path", "metallb-speaker", "traefik", "guestbook") if name not in run.output] == []
+    assert [name for name, host in hosts.items() if host.file("/opt/quorate").exists] == []
+    assert not (inventory / "pki").exists()
+
+
+def test_one_run_builds_the_cluster_and_the_application(reader, kubectl):
+    reader.do(blocks("guestbook")[2])
+    assert kubectl("get", "deployment/guestbook", "--namespace=guestbook", "--output=jsonpath={.status.readyReplicas}") == "1"
+
+
+def test_route_has_https_and_the_address_of_the_client(reader, hosts, volume):
+    greeting, entry = reader.follow("guestbook-https").output.splitlines()[-2:]
+    assert (greeting[: len(GREETING)], entry) == (GREETING, ENTRY)
+    assert run_command(hosts[KEEPER], "cat %s", f"{volume}/entries") == f"{ENTRY}\n"
+    assert hosts[KEEPER].file(os.path.dirname(volume)).mode == 0o700
+
+
+def test_ingress_has_http_and_https(reader, api, guestbook):
+    reader.follow("guestbook-ingress")
+    for context in (guestbook.context, None):
+        assert Guestbook(ADDRESS, context, "book.example.com").read()[0].startswith(GREETING)
+    status = api.get("/apis/networking.k8s.io/v1/namespaces/guestbook/ingresses/book")["status"]
+    assert [one["ip"] for one in status["loadBalancer"]["ingress"]] == [ADDRESS]
+
+
+def test_load_adds_pods(reader, api):
+    assert len(ready_pods(api, "app=guestbook")) == 1
+    reader.follow("guestbook-load")
+    wait_until("more pods", lambda: len(ready_pods(api, "app=guestbook")) > 1, within=60)
+
+
+def test_second_run_changes_nothing(reader):
+    assert_unchanged(reader.type(f"{PLAYBOOK}site"))
+
+
+def test_backup_names_its_limit_and_status_is_healthy(reader, inventory):
+    assert "does not contain the data of 1 PersistentVolume" in reader.type(f"{PLAYBOOK}backup").flat_output
+    reader.type(f"{PLAYBOOK}status")
+    status = json.loads((inventory / "status/status.json").read_text(encoding="utf-8"))
+    assert status["state"] == "healthy", status["findings"]
+
+
+def test_smoke_test_covers_the_add_ons_and_leaves_no_volume(reader, api, hosts, volume):
+    run = reader.type(f"{PLAYBOOK}smoke_test")
+    assert set(smoke_test_results(run)) == {"passed"}, run.last_lines
+    assert [title for title in ("Volumes", "LoadBalancer", "Ingress") if title not in run.output] == []
+    assert len(api.get("/api/v1/persistentvolumes")["items"]) == 1
+    assert [path for host in hosts.values() for path in host.run("ls -d /var/lib/local-path/*").stdout.split()] == [volume]
+
+
+def test_add_ons_lack_no_permission(kubectl):
+    for namespace, selector in (("metallb-system", "k8s-app"), ("kube-system", "k8s-app in (traefik, local-path-provisioner)")):
+        lines = kubectl("logs", f"--namespace={namespace}", f"--selector={selector}", "--tail=-1").splitlines()
+        assert lines
+        assert [line for line in lines if "forbidden: User" in line] == []
+
+
+def test_address_moves_when_its_node_loses_power(api, guestbook, report):
+    wait_until("the election", lambda: announcers(api) == [ANNOUNCER], within=60)
+    with assert_no_write_is_lost("power cut of the announcing node", guestbook, report):
+        run_lab_command("kill", ANNOUNCER)
+    assert KEEPER in announcers(api)
+    with assert_no_write_is_lost("its return", guestbook, report):
+        run_lab_command("start", ANNOUNCER)
+        wait_until("the address is back", lambda: announcers(api) == [ANNOUNCER], within=180, every=1)
+        wait_for_traefik(api)
+
+
+def test_upgrade_drains_each_node(reader, api, guestbook, report):
+    before = ready_pods(api, "k8s-app=traefik") | ready_pods(api, "app=guestbook")
+    reader.set(cluster_versions={"runc": NEWEST["runc"]})
+    with assert_no_write_is_lost("upgrade", guestbook, report):
+        reader.type(f"{PLAYBOOK}upgrade")
+        wait_for_traefik(api)
+    assert before.keys().isdisjoint(ready_pods(api, ""))
+
+
+def test_new_flag_replaces_the_pods_of_traefik(reader, guestbook, report):
+    reader.follow("ingress-settings")
+    with assert_no_write_is_lost("rolling update of Traefik", guestbook, report):
+        reader.type(f"{PLAYBOOK}site")
+    assert Guestbook(ADDRESS, None, "book.example.com").request().status == 301
+
+
+@pytest.mark.parametrize(("playbook", "setting"), [("remove", f"remove_hosts={KEEPER}"), ("reset", "reset_confirmed=true")])
+def test_playbook_refuses_to_abandon_the_volume(reader, guestbook, volume, playbook, setting):
+    run = assert_unchanged(reader.type(f"{PLAYBOOK}{playbook} -e {setting}", fails=True))
+    assert all(words in run.flat_output for words in ("guestbook/guestbook", volume, f"{playbook}_abandon_volumes=true")), run.last_lines
+    assert ENTRY in guestbook.read()
+
+
+def test_everything_off_leaves_only_the_data(reader, api, hosts, guestbook, volume):
+    entries = guestbook.read()[1:]
+    variables, site = blocks("guestbook-off")
+    reader.write(VARIABLES, yaml.safe_dump(reader.variables() | yaml.safe_load(variables.text)))
+    reader.do(site)
+
+    def other_pods():
+        return [pod["metadata"]["name"] for pod in api.get("/api/v1/pods", query={"labelSelector": "k8s-app!=kube-dns"})["items"]]
+
+    wait_until_empty("only CoreDNS runs", other_pods, within=60)
+    assert sorted(one["metadata"]["name"] for one in api.get("/api/v1/services")["items"]) == ["kube-dns", "kubernetes"]
+    assert api.get("/api/v1/namespaces/guestbook/persistentvolumeclaims/guestbook")["status"]["phase"] == "Bound"
+    assert run_command(hosts[KEEPER], "cat %s", f"{volume}/entries").splitlines() == entries
+
+
+def test_application_returns_with_its_data_on_host_ports(reader, addresses, guestbook):
+    add_variables_of_the_page(reader)
+    reader.set(addons_load_balancer_addresses=[], addons_metrics_server=False)
+    reader.type(f"{PLAYBOOK}site")
+    for name in (ANNOUNCER, KEEPER):
+        greeting, entry, *_others = dataclasses.replace(guestbook, address=addresses[name]).read()
+        assert (greeting[: len(GREETING)], entry) == (GREETING, ENTRY)
+
+
+def test_reset_of_the_node_keeps_the_data(reader, hosts, volume):
+    reader.type(f"{PLAYBOOK}reset --limit {KEEPER} -e reset_confirmed=true -e reset_abandon_volumes=true -e reset_delete_data=true")
+    assert not hosts[KEEPER].file("/var/lib/kubelet").exists
+    assert run_command(hosts[KEEPER], "head -n 1 %s", f"{volume}/entries") == f"{ENTRY}\n"

@@ -1,2 +1,0 @@
----
-image: registry.k8s.io/e2e-test-images/agnhost:2.66.1
