@@ -38,6 +38,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import OF_USER
 
 
 def artifact_packages(_input: Mapping[str, Any], *, images: Mapping[str, Mapping[str, str]] | None = None) -> dict[str, Any]:
@@ -45,7 +46,8 @@ def artifact_packages(_input: Mapping[str, Any], *, images: Mapping[str, Mapping
         name: {"image": True, "version": image["version"], "files": {f"{name}.tar": {"kinds": ["node"]}}}
         for name, image in (images or {}).items()
     }
-    return _merged({**_component_table.artifacts(), **further}, _input)
+    own = {name: {OF_USER: True} for name in _component_table.namesakes(_input)}
+    return _merged({**_component_table.artifacts(), **further, **own}, _input)
 
 
 def _merged(base: Mapping[str, Any], given: Mapping[str, Any]) -> dict[str, Any]:

@@ -501,6 +501,16 @@ def former_runtime(kinds: Collection[str], names: Collection[str]) -> list[str]:
     return [one.name for one in components() if one.name in names and set(one.kinds) & set(RUNTIMES).difference(kinds)]
 
 
+def of_addons() -> dict[str, str]:
+    """The packages that only an add-on in C(ADDONS) needs, each with its kind."""
+    return {package.name: kind for package in PACKAGES for file in package.files.values() for kind in file["kinds"] if kind in ADDONS}
+
+
+def namesakes(extra: Mapping[str, Any]) -> list[str]:
+    """The packages of the user in C(artifacts_extra) that are named like one of an add-on. Earlier releases left these names free."""
+    return [name for name in of_addons() if isinstance(extra.get(name), Mapping) and {"files", "version"} <= extra[name].keys()]
+
+
 def on_control_node() -> list[str]:
     """The packages whose files no host gets."""
     return [package.name for package in PACKAGES if package.source.get("control_node")]

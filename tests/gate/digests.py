@@ -6,6 +6,7 @@ Without arguments, the script adds and compares the versions that the collection
 
 from __future__ import annotations
 
+import hashlib
 import re
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -65,10 +66,26 @@ def examined(wanted: Iterable[_pin_plan.Release], known: Mapping[str, str], upst
     return found
 
 
+def compare_images(versions: Sequence[tuple[str, str]], upstream: _upstream.Upstream) -> None:
+    """Compare the digests of images with their registries. Raise one error with those that _version.py lacks."""
+    lacking = []
+    for package, version in versions:
+        if _pin_plan.is_known_image(package, releases.CATALOGUE):
+            release = _pin_plan.release(package, version, catalogue=releases.CATALOGUE, architectures=())
+            signature = release.signature(_pin_plan.AVAILABLE, _signatures.installed_tools())
+            (digest,) = upstream.examine(release, verify=signature == _pin_plan.VERIFIED).files.values()
+            if version not in _version.IMAGES[package].digests:
+                lacking.append(f'Add "{version}": "sha256:{digest}" to {package} in IMAGES of plugins/module_utils/_version.py.')
+    if lacking:
+        raise DigestError("\n".join([*lacking, "Nothing was written."]))
+
+
 def sources(artifact: Artifact, read: Fetch) -> Iterator[tuple[str, str]]:
     """All sources of the checksum of an official file, as (URL, checksum)."""
     yield from _upstream.in_checksum_file(artifact, read)
     yield from _upstream.at_github(artifact, read)
+    if artifact.architecture == _plan.ANY and (content := read(artifact.url)):
+        yield artifact.url, hashlib.sha256(content).hexdigest()
     if found := KUBERNETES.fullmatch(artifact.url):
         url = KOPS.format(minor=found["minor"])
         files = (yaml.safe_load(read(url)) or {}).get("files", [])
@@ -114,6 +131,7 @@ def main(arguments: Sequence[str]) -> str:
     try:
         new = examined(official_releases(versions), known, upstream)
         digests = additions(official_files(versions), {**new, **known}, upstream.read)
+        compare_images(versions, upstream)
     except ArtifactError as error:
         return f"{error}\nNothing was written."
     except DigestError as error:

@@ -21,6 +21,9 @@ _MACHINES = {architecture: machine for machine, architecture in _ALIASES.items()
 # Names of packages, versions and files become parts of paths and URLs.
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._+-]*\Z")
 
+OF_USER = "of_user"
+"""Marks a package of the user that only has the name of one in the table. The versions of the cluster do not apply to it."""
+
 CNI_PACKAGES = ("cni_plugins", "flannel_cni")
 CNI_FOLDER = "/opt/cni/bin"
 """Add-ons such as Multus call the plugins there."""
@@ -136,7 +139,7 @@ def expand(packages: Mapping[str, Any], target: Target) -> tuple[Artifact, ...]:
         needed = {file: about for file, about in files.items() if _needs(target.kinds, about)}
         if not needed:
             continue
-        version = str(target.versions.get(name) or package.get("version") or "")
+        version = version_of(name, package, target.versions)
         bad = [part for part in (name, version, *needed) if not _NAME.match(part)]
         if bad:
             wrong.append(_wrong_name(name, version, bad[0]))
@@ -151,6 +154,10 @@ def expand(packages: Mapping[str, Any], target: Target) -> tuple[Artifact, ...]:
     if wrong:
         raise ArtifactError("\n".join(wrong))
     return tuple(artifacts)
+
+
+def version_of(name: str, package: Mapping[str, Any], versions: Mapping[str, str]) -> str:
+    return str((not package.get(OF_USER) and versions.get(name)) or package.get("version") or "")
 
 
 def _needs(kinds: frozenset[str] | None, about: Mapping[str, Any]) -> bool:

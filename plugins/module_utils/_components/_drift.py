@@ -125,10 +125,16 @@ def _images(files: Sequence[str]) -> Iterator[str]:
     listing = ["list", "--quiet"] if commands[0][0].endswith("/ctr") else ["--format", "{{.Repository}}:{{.Tag}}"]
     try:
         # Both programs take one option with a value first.
-        present = _host.run([*commands[0][:3], "images", *listing], timeout=5).out.split()
+        present = set(map(_as_in_docker, _host.run([*commands[0][:3], "images", *listing], timeout=5).out.split()))
     except _host.HostError:
         return
-    yield from (f"the image {name} is missing" for command in commands for name in image_names(command[-1]) if name not in present)
+    yield from (
+        f"the image {name} is missing" for command in commands for name in image_names(command[-1]) if _as_in_docker(name) not in present
+    )
+
+
+def _as_in_docker(image: str) -> str:
+    return re.sub(r"^docker\.io/(library/)?", "", image)
 
 
 def image_names(archive: str) -> list[str]:
@@ -139,7 +145,7 @@ def image_names(archive: str) -> list[str]:
             names = [str(name) for image in (json.load(manifest) if manifest else []) for name in image.get("RepoTags") or []]
     except (OSError, KeyError, ValueError, tarfile.TarError):
         return []
-    return [name for name in names if re.match(r"(?!docker\.io/)[^/]+\.[^/]+/", name)]
+    return [name for name in names if re.match(r"[^/]+\.[^/]+/", name)]
 
 
 CHECKS: Mapping[str, Callable[[Sequence[str]], Iterator[str]]] = {

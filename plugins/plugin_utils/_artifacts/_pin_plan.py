@@ -12,7 +12,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _download, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins, _signatures
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins, _registry, _signatures
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._pins import Pins
 
 AVAILABLE, REQUIRED, SKIP = "available", "required", "skip"
@@ -69,10 +69,10 @@ class Release:
 
 def release(package: str, version: str, *, catalogue: Mapping[str, Any], architectures: Iterable[str]) -> Release:
     """The downloads of a version. Without any, the package has no address."""
-    if catalogue[package].get("image") and package in _version.IMAGES:
+    if is_known_image(package, catalogue):
         return Release(package, version, ((_manifest(package, version),),))
     downloads: dict[tuple[str, str], list[Artifact]] = {}
-    for artifact in _files({package: catalogue[package]}, {package: version}, architectures=architectures, kinds=None):
+    for artifact in _files({package: {**catalogue[package], "version": version}}, {}, architectures=architectures, kinds=None):
         if artifact.url:
             downloads.setdefault((artifact.url, artifact.architecture), []).append(artifact)
     return Release(package, version, tuple(map(tuple, downloads.values())))
@@ -90,7 +90,7 @@ def named(
         elif version is not None and not _is_version(version, of=package):
             wrong.append(f"{name!r} has no complete version. Write it as {package}={versions.get(package, '1.2.3')}.")
         else:
-            version = version or str(versions.get(package) or catalogue[package].get("version") or "")
+            version = version or _plan.version_of(package, catalogue[package], versions)
             found[package, version] = release(package, version, catalogue=catalogue, architectures=architectures)
     wrong += [f"{one.package} has no address. Give it a url in artifacts_extra." for one in found.values() if not one.downloads]
     if wrong:
@@ -110,7 +110,7 @@ def missing(
     """The releases that hosts of these kinds need, and that have a file without a checksum in this source."""
 
     def is_known(artifact: Artifact) -> bool:
-        if artifact.package in _version.IMAGES:
+        if is_known_image(artifact.package, catalogue):
             return _manifest(artifact.package, artifact.version).key in pins.lock or bool(shipped_image(artifact))
         # A mirror has the files of an archive, and a directory may have other builds.
         is_listed = pins.of_official_file(artifact) and (source == "official" or (source == "mirror" and not artifact.member))
@@ -119,6 +119,11 @@ def missing(
     needed = _files(catalogue, versions, architectures=architectures, kinds=frozenset(kinds))
     unknown = dict.fromkeys((artifact.package, artifact.version) for artifact in needed if not is_known(artifact))
     return [release(*pair, catalogue=catalogue, architectures=architectures) for pair in unknown]
+
+
+def is_known_image(package: str, catalogue: Mapping[str, Any]) -> bool:
+    """Whether a package is an image whose registry the collection knows."""
+    return package in _version.IMAGES and bool(catalogue[package].get("image")) and not catalogue[package].get(_plan.OF_USER)
 
 
 def shipped_image(artifact: Artifact) -> str:
@@ -155,6 +160,5 @@ def _files(
 
 
 def _manifest(package: str, version: str) -> Artifact:
-    repository, _colon, tag = _version.IMAGES[package].tagged.format(version=version).rpartition(":")
-    url = "https://{}/v2/{}/manifests/".format(*repository.split("/", 1)) + tag
+    url = _registry.manifest_url(_version.IMAGES[package], version)
     return Artifact(package, version, *_pins.MANIFEST, folder="", mode="", url=url, member="", checksum="", linked=False)

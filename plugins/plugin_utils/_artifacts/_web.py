@@ -21,7 +21,7 @@ from ansible.module_utils.urls import open_url
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _download, _image
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import Body, shown
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _cache, _completeness, _pins
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _cache, _completeness, _pins, _registry
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._cache import BLOCK
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._pins import Origin, Pin
 
@@ -50,7 +50,9 @@ class Web:
 
     def __init__(self, progress: Callable[[str], None]) -> None:
         self._progress = progress
-        self._client = _download.Client(open_url, on_retry=self._report, on_progress=self._report)
+        self._client = _download.Client(
+            functools.partial(_registry.open_with_token, open_url), on_retry=self._report, on_progress=self._report
+        )
 
     def _report(self, text: str) -> None:
         self._progress(f"artifacts: {text}")

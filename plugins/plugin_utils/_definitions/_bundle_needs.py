@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import OF_USER, Artifact, ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _cache, _pins
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _standalone
@@ -151,7 +151,7 @@ def _need(
     has_archives = near["images"] and near["source"] != "official"
     files, archives, images = [], {}, []
     for one in wanted:
-        image = _image(one, topology, digests)
+        image = None if far["packages"][one.package].get(OF_USER) else _image(one, topology, digests)
         if not far["images"] and far["packages"][one.package].get("image"):
             images += [image] if image else []
         elif image and not one.url and not (has_archives and one.package in _version.IMAGES):

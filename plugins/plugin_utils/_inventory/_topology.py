@@ -42,6 +42,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _ports,
     _scale,
     _size_table,
+    _version_checks,
     _versions,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
@@ -72,6 +73,7 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     yield from _cluster_checks.problems(inventory)
     yield from _network_checks.problems(inventory)
     yield from _pool_checks.problems(inventory)
+    yield from _version_checks.name_problems(inventory, addons=_addons(inventory))
 
 
 def topology(

@@ -5,10 +5,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import closest
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _flags as _etcd_flags
@@ -41,6 +41,15 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
         remedy = f"Leave etcd out, for {_version.release(kubernetes).etcd}, or choose another"
         yield _of_record(inventory, "etcd", reason) or _problem(f"cluster_versions says etcd {etcd}: {reason}", remedy=remedy)
     yield from _etcd_flag_problems(inventory, etcd)
+
+
+def name_problems(inventory: Inventory, *, addons: Collection[str]) -> Iterator[Problem]:
+    """Packages of the user that would replace one of these add-ons."""
+    for host in inventory.nodes if addons else ():
+        for name in _component_table.namesakes(inventory.of(host, "artifacts_extra", {})):
+            if (kind := _component_table.of_addons()[name]) in addons:
+                what = f"artifacts_extra has its own package {name}, but addons_{kind} needs this name"
+                yield Problem(hosts=(host,), what=what, remedy="Rename yours. For another version of the add-on, use cluster_versions")
 
 
 def warnings(inventory: Inventory) -> list[str]:

@@ -96,3 +96,9 @@ def test_default_versions_include_all_installed_packages() -> None:
 def test_unknown_package_is_an_error() -> None:
     with pytest.raises(digests.DigestError, match=r"podman is no package\. Choose one of kubernetes, etcd"):
         list(digests.official_files([("podman", "1")]))
+
+
+def test_definitions_are_compared_with_the_file_itself() -> None:
+    web = {"https://raw.githubusercontent.com/metallb/metallb/v0.16.1/config/manifests/metallb-native.yaml": "other"}
+    with pytest.raises(digests.DigestError, match=f"the list has {A}"):
+        add("metallb_definitions", "0.16.1", web=web, known={"metallb_definitions/0.16.1/any/metallb-native.yaml": A})

@@ -12,6 +12,8 @@ import json
 import tarfile
 
 from ansible_collections.quorate.kubernetes.lab.archive import Image, docker_archive
+from ansible_collections.quorate.kubernetes.lab.programs import IMAGES
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 
 IMAGE = Image(name="registry.k8s.io/pause:3.10", program="pause", architecture="arm64", command=("wait",))
 
@@ -45,3 +47,17 @@ def test_layer_contains_the_program() -> None:
 def test_archive_is_reproducible() -> None:
     assert docker_archive(IMAGE, b"x") == docker_archive(IMAGE, b"x")
     assert docker_archive(IMAGE, b"x") != docker_archive(IMAGE, b"y")
+
+
+def test_program_and_scripts_lie_above_the_base() -> None:
+    parts = content(docker_archive(IMAGES["traefik"], b"program", base=[b"shell"]))
+    (manifest,) = json.loads(parts["manifest.json"])
+    config = json.loads(parts[manifest["Config"]])
+    base, top = (parts[name] for name in manifest["Layers"])
+    assert (base, set(content(top))) == (b"shell", {"usr/local/bin/traefik", "entrypoint.sh"})
+    assert config["rootfs"]["diff_ids"] == [f"sha256:{hashlib.sha256(layer).hexdigest()}" for layer in (base, top)]
+    assert (config["config"]["Entrypoint"], len(config["history"])) == (["/entrypoint.sh"], 2)
+
+
+def test_images_have_the_names_that_the_collection_uses() -> None:
+    assert {name: IMAGES[name].name for name in _version.IMAGES} == {name: image.tagged for name, image in _version.IMAGES.items()}

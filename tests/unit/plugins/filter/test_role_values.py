@@ -22,7 +22,7 @@ def topology(*kinds: str, balanced: bool = False) -> dict[str, Any]:
         "api": {"balanced": balanced, "port": 8443},
         "network": {"pods": [PODS]},
         "binaries": {"kubernetes": "/srv/programs/kubernetes/1.37.1"},
-        "versions": {"pause": "1", "coredns": "2", "metrics_server": "3"},
+        "versions": {"pause": "1", "coredns": "2", "metrics_server": "3", "traefik": "4"},
     }
 
 
@@ -90,6 +90,7 @@ def test_parser_of_apparmor_is_installed_on_new_nodes(components: dict[str, Any]
         pytest.param(
             ["node", "metrics_server"], ["pause/1/pause.tar", "coredns/2/coredns.tar", "metrics_server/3/metrics_server.tar"], id="add-on"
         ),
+        pytest.param(["node", "ingress"], ["pause/1/pause.tar", "coredns/2/coredns.tar", "traefik/4/traefik.tar"], id="no definitions"),
     ],
 )
 def test_image_archives(kinds: list[str], archives: list[str]) -> None:

@@ -105,3 +105,10 @@ def test_each_signer_applies_to_its_package() -> None:
 def test_only_manifests_are_digests_of_images() -> None:
     lock = {"pause/3.99/registry/manifest": A, "pause/3.98/amd64/pause.tar": A, "other": A}
     assert _pins.image_digests(lock) == {("pause", "3.99"): f"sha256:{A}"}
+
+
+def test_package_of_the_user_may_have_the_name_of_an_addon() -> None:
+    found = named("traefik", "traefik=2.0.1", traefik=EXTRA["tool"])
+    assert [(one.key, one.url, one.mode) for release in found for (one,) in release.downloads] == [
+        (f"traefik/{version}/amd64/tool", f"https://example.com/{version}", "0755") for version in ("7", "2.0.1")
+    ]

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology, kinds_of_pools
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation_shape
@@ -69,6 +69,23 @@ def test_only_masters_run_metrics_server() -> None:
     """They get its certificate and, with artifacts_images=archives, its image."""
     result = fact({"masters": ["m1"], "workers": ["w1"], "etcd": ["e1"]}, addons_metrics_server=True)["hosts"]
     assert [name for name, host in result.items() if "metrics_server" in host["kinds"]] == ["m1"]
+
+
+@pytest.mark.parametrize(
+    ("kind", "value", "packages", "in_pools"),
+    [
+        ("storage", True, {"local_path_provisioner", "busybox"}, False),
+        ("load_balancer_addresses", ["192.0.2.240/28"], {"metallb_controller", "metallb_speaker", "metallb_definitions"}, True),
+        ("ingress", True, {"traefik", "gateway_api"}, True),
+    ],
+)
+def test_addon_of_the_masters_brings_its_packages_to_all_nodes(kind: str, value: object, packages: set[str], in_pools: bool) -> None:
+    groups = {"masters": ["m1"], "workers": ["w1"], "etcd": ["e1"]}
+    without, result = fact(groups), fact(groups, hosts={"m1": {f"addons_{kind}": value}}, addons_storage_directory="/srv/volumes")
+    assert [name for name, host in result["hosts"].items() if kind in host["kinds"]] == ["m1", "w1"]
+    assert set(result["packages"]) - set(without["packages"]) == packages
+    assert packages.isdisjoint(result["binaries"])
+    assert (kind in kinds_of_pools(without), kind in kinds_of_pools(result)) == (False, in_pools)
 
 
 def test_stacked_cluster() -> None:
