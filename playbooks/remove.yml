@@ -239,6 +239,9 @@
       ansible.builtin.import_role:
         name: quorate.kubernetes.reset
         tasks_from: reset_host
+      vars:
+        __remove_master: "{{ cluster_topology | quorate.kubernetes.reachable_master(lookup('quorate.kubernetes.plan', 'survey.masters')) }}"
+        __reset_api_volumes: "{{ hostvars[__remove_master].remove_nodes.volumes | default({}) }}"
 
 - name: Reset the machines of pools that leave
   hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.any_pool_master') }}"

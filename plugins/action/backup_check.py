@@ -36,6 +36,7 @@ LOCKED = (
     "that key into encryption/former.json of pki. If it is lost, delete or replace these objects. Then run backup again."
 )
 FOREIGN = "The snapshot has values that the provider {provider} encrypts. Its key {name} is not in pki, so keep that safe yourself."
+NO_VOLUMES = "The backup does not contain the data of {number} PersistentVolume{s}. Back that up separately."
 NOT_LATEST = (
     "The snapshot {later} has a later time than the new one, so it counts as the latest. Correct the clock, or move that file away."
 )
@@ -65,6 +66,8 @@ class ActionModule(_base.LocalAction):
             return {"backup": "none", "problem": ""}
         if not arguments["snapshot"]:
             return {"backup": "none", "problem": "", "warnings": [NOT_FETCHED]}
+        if number := _count_volumes(Path(arguments["snapshot"])):
+            self._display.display(NO_VOLUMES.format(number=number, s="s" * (number > 1)))
         topology = _cluster_topology.of(task_vars)
         try:
             warnings = list(_later_snapshot(Path(arguments["snapshot"]), remote=topology.get("remote") or {}))
@@ -84,6 +87,14 @@ class ActionModule(_base.LocalAction):
             return {"backup": "snapshot", "problem": LOCKED.format(**arguments, **details), "warnings": warnings}
         warnings += [FOREIGN.format(provider=need.provider, name=need.name) for need in search.missing]
         return {"backup": "whole", "problem": "", "warnings": warnings}
+
+
+def _count_volumes(snapshot: Path) -> int:
+    try:
+        return sum(value.resource == "persistentvolumes" for value in _snapshot.values(snapshot))
+    except _snapshot.SnapshotError:
+        # Whether the backup counts is decided by the check of its keys.
+        return 0
 
 
 def _saved_keys(arguments: Mapping[str, Any], topology: Topology) -> dict[str, bytes]:

@@ -5,10 +5,30 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
+from typing import Any
+
+from ansible.errors import AnsibleError
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _host_action
+
+OPTIONAL_SECONDS = 90
 
 
 class ActionModule(_api.InfoAction):
     """Run the module with a client certificate."""
 
     GROUP = _api.NODE_OPERATORS
+
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        if boolean(self._task.args.get("volumes", False)):
+            # The operators of nodes may not list volumes, and a run has to read them before it changes any RBAC rule.
+            self.GROUP = _api.INSTALLER_GROUP
+        if boolean(self._task.args.get("required", True)):
+            return super().perform(task_vars)
+        try:
+            with _host_action.at_most(OPTIONAL_SECONDS):
+                result = super().perform(task_vars)
+        except (AnsibleError, _host_action.NoAnswer) as error:
+            result = {"msg": str(error) or "The master does not answer."}
+        return result if "nodes" in result else {"changed": False, "problem": result.get("msg"), "executions": result.get("executions", 0)}

@@ -12,6 +12,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import n
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _removal_plan
 
 
@@ -20,6 +21,7 @@ class ActionModule(_base.LocalAction):
 
     BYPASS_HOST_LOOP = True
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
+        "abandon_volumes": {"type": "bool", "default": False},
         "compromised": {"type": "bool", "default": False},
         "dead": {"type": "list", "elements": "str", "default": []},
         "force": {"type": "bool", "default": False},
@@ -29,14 +31,22 @@ class ActionModule(_base.LocalAction):
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         topology, hostvars = _cluster_topology.of(task_vars), task_vars["hostvars"]
+        read = _observation.registered(hostvars, topology["hosts"], "remove_nodes", key="nodes")
         state = _removal_plan.ClusterState(
             leaving={name: host["kinds"] for name, host in topology["leaving"].items()},
             inventory=list(hostvars),
             dead=arguments["dead"],
             etcd=_observation.registered(hostvars, topology["hosts"], "remove_etcd", key="members")["members"],
-            nodes=_observation.registered(hostvars, topology["hosts"], "remove_nodes", key="nodes")["nodes"],
+            nodes=read["nodes"],
+            volumes=plain(read.get("volumes", {})),
+            volumes_problem=read.get("problem", ""),
         )
-        request = _removal_plan.Request(tuple(arguments["hosts"]), tuple(arguments["members"]), compromised=arguments["compromised"])
+        request = _removal_plan.Request(
+            tuple(arguments["hosts"]),
+            tuple(arguments["members"]),
+            compromised=arguments["compromised"],
+            abandon_volumes=arguments["abandon_volumes"],
+        )
         plan = _removal_plan.plan(request, state, force=arguments["force"])
         if plan.problems:
             raise _base.Refused("\n".join(["Nothing was changed.", *plan.problems]))

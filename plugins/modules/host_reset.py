@@ -56,6 +56,16 @@ options:
       - /var/log/pods
       - /var/log/containers
       - /opt/containerd
+  storage_directory:
+    description:
+      - The directory in which local-path-provisioner creates volumes. They are never deleted.
+    type: path
+  volume_paths:
+    description:
+      - Paths of further volumes. They are kept even inside O(runtime_directories), like the local volumes that kubelet has mounted.
+    type: list
+    elements: str
+    default: []
 seealso:
   - module: quorate.kubernetes.components
   - module: quorate.kubernetes.etcd_member
@@ -96,6 +106,11 @@ moved_aside:
   description: Deprecated name of RV(backed_up).
   returned: always
   type: dict
+volumes:
+  description: The volumes in O(storage_directory), and the local volumes of kubelet's pods. Each has C(name), and if known C(claim) and C(path).
+  returned: success
+  type: list
+  elements: dict
 foreign:
   description: Files in directories of the collection that the collection did not create, by directory. They are kept.
   returned: always
@@ -117,6 +132,8 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "grace_period": {"type": "float", "default": 10},
     "pods_only": {"type": "bool", "default": False},
     "runtime_directories": {"type": "list", "elements": "path", "default": list(_reset_plan.RUNTIME_DIRECTORIES)},
+    "storage_directory": {"type": "path"},
+    "volume_paths": {"type": "list", "elements": "str", "default": []},
 }
 
 # Locks of all modules that change a host.
@@ -152,7 +169,7 @@ def main() -> None:
         module.warn(warning)
     for directory, names in reset.foreign.items():
         module.warn(f"{directory} is kept, because it has files that the collection did not create: {', '.join(names)}.")
-    module.exit_json(foreign=reset.foreign, **result)
+    module.exit_json(foreign=reset.foreign, volumes=reset.volumes, **result)
 
 
 if __name__ == "__main__":

@@ -16,6 +16,17 @@ extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
   - quorate.kubernetes._attributes.action
   - quorate.kubernetes._api
+options:
+  required:
+    description:
+      - Internal. If V(false), the task returns RV(problem) instead of failing, also if the master is unreachable.
+    type: bool
+    default: true
+  volumes:
+    description:
+      - Internal. Whether to return RV(volumes).
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
@@ -76,22 +87,48 @@ nodes:
     annotations:
       description: Its annotations that start with C(quorate.io/).
       type: dict
+volumes:
+  description: Internal. The local and hostPath PersistentVolumes by node, each with C(name), C(claim) and C(path).
+  returned: with O(volumes), unless there is a RV(problem)
+  type: dict
+problem:
+  description: Internal. Why the volumes could not be read, or with O(required=false) the nodes.
+  returned: if there is one
+  type: str
 executions:
   description: How many times the host was contacted.
   returned: always
   type: int
 """
 
+from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _node_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _node_plan, _volumes
+
+ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
+    **_client.API_OPTIONS,
+    "volumes": {"type": "bool", "default": False},
+    # For the action plugin.
+    "required": {"type": "bool", "default": True},
+}
+
+
+def read_volumes(params: dict[str, Any], nodes: list[dict[str, Any]]) -> dict[str, Any]:
+    """It neither retries nor fails, because that would hold up the expulsion of a compromised host."""
+    client = _client.Client(params["server"], context=_client.context_of(params), timeout=10, patience=0)
+    try:
+        return {"volumes": _volumes.by_node(client.collection(_volumes.VOLUMES.path()), nodes)}
+    except _client.KubernetesError as error:
+        return {"problem": str(error)}
 
 
 def main() -> None:
-    module = _module.HostModule(argument_spec=_client.API_OPTIONS, supports_check_mode=True)
+    module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
     with module.failing_on(_client.KubernetesError):
         nodes = _client.client_of(module.params).collection(_client.NODES.path())
-    module.exit_json(changed=False, nodes=_node_plan.summaries(nodes))
+        volumes = read_volumes(module.params, nodes) if module.params["volumes"] else {}
+    module.exit_json(changed=False, nodes=_node_plan.summaries(nodes), **volumes)
 
 
 if __name__ == "__main__":

@@ -21,6 +21,11 @@ extends_documentation_fragment:
   - quorate.kubernetes._attributes.action
   - quorate.kubernetes._internal
 options:
+  abandon_volumes:
+    description:
+      - Whether hosts may leave although they have local or hostPath PersistentVolumes. Compromised hosts always may.
+    type: bool
+    default: false
   compromised:
     description:
       - Whether an attacker may have the keys of the hosts.

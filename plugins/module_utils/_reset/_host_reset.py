@@ -8,7 +8,8 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
-from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_apply, _reset_observe, _reset_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._volumes import Volume
+from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_apply, _reset_observe, _reset_plan, _volumes_observe
 
 
 class HostReset:
@@ -18,6 +19,7 @@ class HostReset:
         self._params = params
         self._observed = _reset_plan.Observed()
         self.backed_up: dict[str, str] = {}
+        self.volumes: list[Volume] = []
         self.warnings: list[str] = []
 
     def plan(self) -> list[_reset_plan.ResetStep]:
@@ -26,6 +28,7 @@ class HostReset:
         self._observed = _reset_observe.observe(directories)
         if self._params["pods_only"]:
             return _reset_plan.plan_pods(self._observed)
+        self.volumes = _volumes_observe.observe(directories, self._params.get("storage_directory"))
         return _reset_plan.plan(self._observed, delete_data=self._params["delete_data"])
 
     @property
@@ -46,15 +49,19 @@ class HostReset:
         elif verb == "reload":
             self._reload()
         elif verb == "clear":
-            _reset_apply.clear(target, _files.names_in(target))
+            self._clear(target, _files.names_in(target))
         elif verb == "delete":
-            _reset_apply.clear(target, _files.data_in(target))
+            self._clear(target, _files.data_in(target))
         elif verb == "back up":
             self.backed_up[target] = _reset_apply.back_up_data(target)
         elif verb == "remove records in":
             _reset_apply.remove_records()
         elif warning := _reset_apply.REMOVALS[verb](target):
             self.warnings.append(warning)
+
+    def _clear(self, directory: str, names: list[str]) -> None:
+        volumes = [*self._params.get("volume_paths", ()), *(volume["path"] for volume in self.volumes)]
+        self.warnings += [f"{path} is kept, because it is a volume." for path in _reset_apply.clear(directory, names, volumes=volumes)]
 
     def _reload(self) -> None:
         """Make systemd forget the units."""

@@ -30,13 +30,29 @@ class Mount:
 
 def mounts(mountinfo: str) -> list[Mount]:
     """Mounts in C(/proc/self/mountinfo), in the order in which they were made."""
-    rows = [line.split(" ") for line in mountinfo.splitlines()]
-    by_id = {row[0]: row for row in rows if len(row) > 4}
+    by_id = {row[0]: row for row in _rows(mountinfo)}
     found = []
     for row in by_id.values():
         parent = by_id.get(row[1])
         on_itself = parent is not None and parent[2] == row[2] and posixpath.join(parent[3], posixpath.relpath(row[4], parent[4])) == row[3]
-        found.append(Mount(re.sub(r"\\([0-7]{3})", lambda match: chr(int(match[1], 8)), row[4]), on_itself))
+        found.append(Mount(row[4], on_itself))
+    return found
+
+
+def _rows(mountinfo: str) -> list[list[str]]:
+    """ID, parent, device, root and mount point of each mount."""
+    # Not splitlines: it also splits at characters that the kernel does not escape, and a subPath may have them.
+    rows = [line.split(" ")[:5] for line in mountinfo.split("\n")]
+    return [[re.sub(r"\\([0-7]{3})", lambda match: chr(int(match[1], 8)), field) for field in row] for row in rows if len(row) == 5]
+
+
+def sources(mountinfo: str, points: Collection[str]) -> dict[str, str]:
+    """The directory that is bind-mounted at each of these points, by its path in the first other mount that contains it."""
+    rows, found = _rows(mountinfo), {}
+    for _id, _parent, device, root, point in (row for row in rows if row[4] in points):
+        others = (row for row in rows if row[2] == device and row[4] not in points and f"{root}/".startswith(f"{row[3].rstrip('/')}/"))
+        if other := next(others, None):
+            found[point] = posixpath.normpath(posixpath.join(other[4], posixpath.relpath(root, other[3])))
     return found
 
 

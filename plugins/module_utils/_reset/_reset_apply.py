@@ -12,7 +12,7 @@ import signal
 from collections.abc import Callable, Iterable, Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units, _users
-from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _remains, _reset_observe, _reset_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _remains, _reset_observe, _reset_plan, _volumes_observe
 
 STOP_SECONDS = 30.0
 GONE_SECONDS = 10.0
@@ -81,29 +81,39 @@ def remove_rules(family: str) -> None:
 
 def unmount(path: str) -> None:
     """Remove the topmost mount at a path."""
-    if _host.run(["umount", path], check=False).code == 0 or not os.path.ismount(path):
+    # Not os.path.ismount, which misses a bind mount within one file system, such as that of a local volume.
+    if _host.run(["umount", path], check=False).code == 0 or path not in _reset_observe.mounted([os.path.dirname(path)]):
         return
     # It is busy. A lazy unmount detaches it now, and ends when no process uses it any more.
     _host.run(["umount", "--lazy", path])
 
 
-def clear(path: str, names: Sequence[str]) -> None:
-    """Delete these entries of a directory. Then remove the directory if it is empty, and neither a mount point nor a link."""
+def clear(path: str, names: Sequence[str], *, volumes: Sequence[str] = ()) -> list[str]:
+    """Delete these entries of a directory. Then remove the directory if it is empty, and neither a mount point nor a link.
+
+    Volumes whose data is inside are kept. Returns where they are.
+    """
     # Do not delete the content of mounts, which may be volumes with user data.
     if mounted := _reset_observe.mounted([path]):
         raise _host.HostError(
             f"{path} was not deleted, because something is still mounted there: {', '.join(mounted)}. Unmount it and run again."
         )
-    _delete_entries(path, names)
+    kept = _volumes_observe.inside(path, volumes)
+    _delete_entries(path, names, kept=kept)
     if _reset_observe.can_be_removed(path):
         remove_directory(path)
+    return kept
 
 
-def _delete_entries(path: str, names: Iterable[str]) -> None:
+def _delete_entries(path: str, names: Iterable[str], *, kept: Sequence[str] = ()) -> None:
     try:
         for name in names:
             inside = os.path.join(path, name)
-            if os.path.isdir(inside) and not os.path.islink(inside):
+            if inside in kept:
+                continue
+            if any(volume.startswith(f"{inside}/") for volume in kept):
+                _delete_entries(inside, os.listdir(inside), kept=kept)
+            elif os.path.isdir(inside) and not os.path.islink(inside):
                 shutil.rmtree(inside)
             else:
                 os.unlink(inside)

@@ -164,10 +164,14 @@ def output_of(*arguments: str) -> str:
     return _host.run(arguments).out
 
 
+def mountinfo() -> str:
+    return (_files.read_file("/proc/self/mountinfo") or b"").decode("utf-8", "replace")
+
+
 def mounted(directories: Iterable[str]) -> list[str]:
     """Mount points below these directories, the last one first."""
     roots = {os.path.realpath(path) for path in directories}
-    return _remains.to_unmount(_remains.mounts((_files.read_file("/proc/self/mountinfo") or b"").decode("utf-8", "replace")), roots)
+    return _remains.to_unmount(_remains.mounts(mountinfo()), roots)
 
 
 def pod_processes() -> dict[int, str]:

@@ -14,7 +14,10 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import by_node_name, node_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _volume_report
+
+ABANDON = "add -e remove_abandon_volumes=true"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -25,11 +28,13 @@ class Request:
         hosts: names of hosts to remove completely.
         members: names of hosts to remove only from etcd.
         compromised: whether somebody else may have the keys of the hosts. The run does not contact them then.
+        abandon_volumes: whether the hosts may leave although they have volumes.
     """
 
     hosts: tuple[str, ...] = ()
     members: tuple[str, ...] = ()
     compromised: bool = False
+    abandon_volumes: bool = False
 
     @property
     def names(self) -> list[str]:
@@ -46,6 +51,8 @@ class ClusterState:
         dead: hosts to remove that are unreachable.
         etcd: members as C(etcd_info) lists them.
         nodes: nodes as C(nodes_info) lists them.
+        volumes: the volumes of each node.
+        volumes_problem: why the volumes are unknown.
     """
 
     leaving: Mapping[str, Collection[str]]
@@ -53,6 +60,8 @@ class ClusterState:
     dead: Collection[str]
     etcd: Sequence[Mapping[str, Any]]
     nodes: Sequence[Mapping[str, Any]]
+    volumes: Mapping[str, Any] = dataclasses.field(default_factory=dict)
+    volumes_problem: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -82,13 +91,26 @@ def plan(request: Request, known: ClusterState, *, force: bool = False) -> Remov
     nodes = {str(node["name"]): bool(node["ready"]) for node in known.nodes}
     deleted = tuple(name for name in request.hosts if name in nodes)
     drained = tuple(name for name in deleted if nodes[name] and name not in known.dead and not request.compromised)
+    volumes, question = _volumes(request, known)
+    asks = volumes and not (request.abandon_volumes or request.compromised)
     return Removal(
-        problems=tuple(_problems(request, known, members=members, force=force)),
+        problems=(*_problems(request, known, members=members, force=force), *([*volumes, question] if asks else ())),
         members=members,
         drained=drained,
         deleted=deleted,
-        sentences=tuple(_sentences(request, known, members=members, drained=drained)),
+        sentences=(*_sentences(request, known, members=members, drained=drained), *volumes),
     )
+
+
+def _volumes(request: Request, known: ClusterState) -> tuple[list[str], str]:
+    """What the user has to know about volumes on the hosts, and the request to confirm it."""
+    if known.volumes_problem and request.hosts:
+        unknown = f"The hosts may have volumes, but the API did not list them: {one_line(known.volumes_problem)}"
+        return [unknown], f"Run again. To remove the hosts anyway, {ABANDON}"
+    if lines := _volume_report.lines(known.volumes, request.hosts):
+        loss = "The data of these volumes stays on the hosts, and no backup has it. Their pods cannot move to another node:"
+        return [loss, *lines], f"Copy the data that you need. To confirm, {ABANDON}"
+    return [], ""
 
 
 def _members(request: Request, known: ClusterState) -> tuple[str, ...]:

@@ -7,6 +7,9 @@ remove_members: []
 # Whether an attacker may have the keys of remove_hosts. Then the hosts are not contacted, and API servers refuse their certificates until they expire.
 remove_compromised: false
 
+# Whether to remove hosts that have local or hostPath PersistentVolumes. Their data stays on the hosts.
+remove_abandon_volumes: false
+
 # Whether to remove members even if the others may lose their quorum, for example one of two.
 remove_force: false
 

@@ -40,6 +40,12 @@ argument_specs:
           - By default that of the role pki.
         type: str
         no_log: true
+      remove_abandon_volumes:
+        description:
+          - Whether to remove hosts that have local or hostPath PersistentVolumes. Their data stays on the hosts.
+          - Set it for one run only, as an extra variable.
+        type: bool
+        default: false
       remove_force:
         description:
           - Whether to remove members even if the others may lose their quorum, for example one of two.

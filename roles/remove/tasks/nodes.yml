@@ -4,4 +4,5 @@
     server: "{{ cluster_topology.api.local }}"
     pki_directory: "{{ remove_pki_directory }}"
     pki_passphrase: "{{ remove_pki_passphrase }}"
+    volumes: true
   register: remove_nodes

@@ -5,5 +5,6 @@
     members: "{{ __remove_members }}"
     dead: "{{ lookup('quorate.kubernetes.plan', 'removal.dead') }}"
     compromised: "{{ remove_compromised }}"
+    abandon_volumes: "{{ remove_abandon_volumes }}"
     force: "{{ remove_force }}"
   register: remove_plan

@@ -2,6 +2,9 @@
 # Confirms the reset, which deletes local data. Set it for one run only: -e reset_confirmed=true
 reset_confirmed: false
 
+# Whether to reset hosts that have local or hostPath PersistentVolumes. Their data stays on the hosts.
+reset_abandon_volumes: false
+
 # Whether to delete the etcd data, audit logs and snapshots on the hosts. By default they are renamed and kept.
 reset_delete_data: false
 
@@ -42,3 +45,6 @@ reset_control_node_paths:
   - "{{ cluster_topology.directory }}/node_addresses.txt"
   - "{{ cluster_topology.directory }}/pool_tokens.txt"
   - "{{ cluster_topology.directory }}/.quorate-watch.json"
+
+# No settings: the playbooks of the collection pass these parameters to the role.
+__reset_api_volumes: "{{ __reset_read.volumes | default({}) }}"  # the volumes of each node, as the API knows them

@@ -37,6 +37,12 @@ argument_specs:
           - Whether to rename the CAs, kubeconfigs and the checksum file on the control node. Only for a reset of the whole cluster. They are never deleted.
         type: bool
         default: false
+      reset_abandon_volumes:
+        description:
+          - Whether to reset hosts that have local or hostPath PersistentVolumes. Their data stays on the hosts.
+          - Set it for one run only, as an extra variable.
+        type: bool
+        default: false
       reset_force:
         description:
           - Whether to continue if the rest of the cluster would lose its quorum or does not answer. The rest of the cluster may be lost.

@@ -1,13 +1,16 @@
 ---
+- name: Find the volumes on the hosts
+  ansible.builtin.import_tasks: find_volumes.yml
+
 - name: Ask for confirmation
   ansible.builtin.assert:
-    that: reset_confirmed | bool
+    that: reset_confirmed | bool and (reset_abandon_volumes | bool or not __reset_volumes)
     fail_msg: |-
       Nothing was changed. This run would reset {{ ansible_play_hosts_all | sort | join(', ') }}.
       {{ __reset_loss }}
       On these hosts all pods are stopped. Their local data, images, binaries, configuration, keys and certificates are deleted.
       etcd data, audit logs and snapshots are {{ __reset_data }}.
-      To confirm, add -e reset_confirmed=true
+      {{ __reset_question }}
     quiet: true
   # One question for all hosts.
   run_once: true

@@ -11,6 +11,8 @@
     delete_data: "{{ reset_delete_data }}"
     grace_period: "{{ reset_grace_period }}"
     runtime_directories: "{{ reset_runtime_directories | quorate.kubernetes.as_list }}"
+    storage_directory: "{{ __reset_storage_directory }}"
+    volume_paths: "{{ __reset_api_volumes.get(inventory_hostname | quorate.kubernetes.node_name, []) | map(attribute='path') | list }}"
   register: reset_result
 
 - name: Report where data was backed up

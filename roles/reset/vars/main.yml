@@ -29,3 +29,17 @@ __reset_loss_of_members: >-
 __reset_loss_of_all: >-
   These are all etcd members ({{ __reset_leaving_etcd | join(', ') }}), so the whole cluster {{ cluster_topology.name }} is lost with all its objects.
 __reset_data: "{{ 'deleted' if reset_delete_data | bool else 'renamed on the host and kept' }}"
+
+__reset_storage_directory: "{{ addons_storage_directory | default('/var/lib/local-path') }}"
+__reset_is_node: "{{ 'kubelet' in ansible_facts.host_observation.components | default({}) }}"
+__reset_nodes: "{{ cluster_topology.nodes | select('in', ansible_play_hosts) | list }}"
+__reset_on_disks: "{{ __reset_nodes | map('extract', hostvars, '__reset_disk') | map(attribute='volumes', default=[]) | list }}"
+__reset_disk_volumes: "{{ dict(__reset_nodes | map('quorate.kubernetes.node_name') | zip(__reset_on_disks)) }}"
+__reset_volumes: >-
+  {{ (__reset_api_volumes if 'volumes' in __reset_read else __reset_disk_volumes) | quorate.kubernetes.volume_lines(ansible_play_hosts) }}
+
+__reset_question: "{{ __reset_question_with_volumes if __reset_volumes else 'To confirm, add -e reset_confirmed=true' }}"
+__reset_question_with_volumes: |-
+  The cluster loses these volumes. Their data stays on the hosts, and no backup has it:
+  {{ __reset_volumes }}
+  Copy the data that you need. To confirm, add -e reset_confirmed=true -e reset_abandon_volumes=true

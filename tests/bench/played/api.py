@@ -192,7 +192,10 @@ class Server(Member):
 
     def nodes_info(self, given):
         self._server(given)
-        return {"nodes": _node_plan.summaries(self.nodes().values())}
+        result = {"nodes": _node_plan.summaries(self.nodes().values())}
+        if given.get("volumes"):
+            result["volumes"] = {host.name: host.state["volumes"] for host in self.everyone() if host.state.get("volumes")}
+        return result
 
     def pool_nodes(self, given):
         """Played pools have no machines."""

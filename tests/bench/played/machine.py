@@ -185,7 +185,7 @@ class Machine:
         changed = bool(self.state["files"])
         if changed and not given.get(CHECK):
             self.empty()
-        return {"changed": changed, "plan": [], "backed_up": [], "foreign": {}}
+        return {"changed": changed, "plan": [], "backed_up": [], "foreign": {}, "volumes": self.state.get("volumes", [])}
 
     def _end_pods(self, given):
         if given.get(CHECK):

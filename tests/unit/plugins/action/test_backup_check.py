@@ -66,3 +66,14 @@ def test_remote_needs_the_same_keys(check, monkeypatch):
     monkeypatch.setattr(_state.State, "newest_keys", lambda _self: {})
     with pytest.raises(_base.Refused, match="has other CAs or keys"):
         check(b"not encrypted", remote={"path": "/mnt/backups", "owner": {}, "snapshot": ""})
+
+
+@pytest.mark.parametrize(("number", "said"), [(0, []), (1, ["1 PersistentVolume."]), (2, ["2 PersistentVolumes."])])
+def test_backup_says_that_it_lacks_the_data_of_volumes(tmp_path, number, said):
+    volumes = {f"/registry/persistentvolumes/v{one}": b"x" for one in range(number)}
+    snapshots.write(snapshot := tmp_path / "20260102T000000Z.db", {"/registry/persistentvolumeclaims/a/b": b"x", **volumes})
+    lines = []
+    action = SimpleNamespace(_task=SimpleNamespace(check_mode=False), _display=SimpleNamespace(display=lines.append))
+    arguments = {"snapshot": str(snapshot), "passphrase": "", "archive": None}
+    backup_check.ActionModule.work(action, arguments, {"cluster_topology": {"directory": str(tmp_path)}})
+    assert lines == [f"The backup does not contain the data of {one} Back that up separately." for one in said]

@@ -135,3 +135,21 @@ def test_node_has_another_name_than_its_host() -> None:
     assert plan(Request(hosts=("w-2",)), dataclasses.replace(state, leaving={})).problems == (
         "w-2 is W_2 in the inventory. Use that name.",
     )
+
+
+@pytest.mark.parametrize(
+    "known", [{"volumes": {"web-1": [{"name": "the-cause"}]}}, {"volumes_problem": "the-cause"}], ids=["known", "unknown"]
+)
+@pytest.mark.parametrize(
+    ("wanted", "names", "asks"),
+    [
+        pytest.param({"hosts": ("web-1",)}, True, True, id="node of a pool"),
+        pytest.param({"hosts": ("web-1",), "abandon_volumes": True}, True, False, id="confirmed"),
+        pytest.param({"hosts": ("web-1",), "compromised": True}, True, False, id="compromised"),
+        pytest.param({"members": ("web-1",)}, False, False, id="only the member"),
+    ],
+)
+def test_volumes(known, wanted, names, asks):
+    state = ClusterState(leaving={}, inventory=[], dead=[], etcd=[], nodes=[{"name": "web-1", "ready": True}], **known)
+    removal = plan(Request(**wanted), state)
+    assert ("the-cause" in str(removal.sentences), "the-cause" in str(removal.problems), bool(removal.problems)) == (names, asks, asks)

@@ -1,0 +1,52 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: finds PersistentVolumes on the disk of a node, without the API."""
+
+from __future__ import annotations
+
+import contextlib
+import glob
+import os
+from collections.abc import Collection, Iterable
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._volumes import Volume
+from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _remains, _reset_observe
+
+OF_PODS = "pods/*/volumes/kubernetes.io~local-volume/*"
+
+
+def observe(runtime_directories: Iterable[str], storage_directory: str | None) -> list[Volume]:
+    """The local volumes of kubelet's pods, and those of local-path-provisioner, whose directories are named VOLUME_NAMESPACE_CLAIM."""
+    points = [point for path in runtime_directories for point in glob.glob(f"{glob.escape(os.path.realpath(path))}/{OF_PODS}")]
+    sources = _remains.sources(_reset_observe.mountinfo(), points) if points else {}
+    found = {}
+    # Mounted ones come last, because only they have a path.
+    for point in sorted(points, key=lambda point: point in sources):
+        name = os.path.basename(point)
+        found[name] = Volume(name=name, claim="", path=sources.get(point, ""))
+    if storage_directory:
+        for entry in _files.names_in(storage_directory):
+            name, *claim = entry.split("_")
+            if len(claim) == 2:
+                found[name] = Volume(name=name, claim="/".join(claim), path=os.path.join(storage_directory, entry))
+    return [found[name] for name in sorted(found)]
+
+
+def inside(directory: str, volumes: Collection[str]) -> list[str]:
+    """The paths below a directory that are one of these volumes. It compares inodes, because a link or a bind mount gives a volume another path."""
+    wanted = set()
+    for path in volumes:
+        with contextlib.suppress(OSError, ValueError):
+            status = os.stat(path)
+            wanted.add((status.st_dev, status.st_ino))
+    found = []
+    for folder, folders, files in os.walk(directory) if wanted else ():
+        for name in [*folders, *files]:
+            with contextlib.suppress(FileNotFoundError):
+                status = os.lstat(path := os.path.join(folder, name))
+                if (status.st_dev, status.st_ino) in wanted:
+                    found.append(path)
+        folders[:] = [name for name in folders if os.path.join(folder, name) not in found]
+    return sorted(found)
