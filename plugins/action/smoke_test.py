@@ -57,11 +57,12 @@ class ActionModule(_api.ApiAction):
             **cluster_arguments(_cluster_topology.of(task_vars), master=master, hosts=task_vars["ansible_play_hosts_all"]),
         }
         outcomes: dict[str, _model.Outcome] = {}
-        for number, (check, title) in enumerate(_model.CHECKS.items(), 1):
+        checks = _model.checks(_cluster_topology.of(task_vars)["hosts"][master]["kinds"])
+        for number, (check, title) in enumerate(checks.items(), 1):
             if reason := self._reason_to_skip(check, outcomes, nodes=arguments["nodes"]):
                 outcomes[check] = _model.Outcome(arguments["nodes"], reason, skipped=True)
                 continue
-            self._display.display(f"Check {number} of {len(_model.CHECKS)}: {title}")
+            self._display.display(f"Check {number} of {len(checks)}: {title}")
             returned = self._execute_module(
                 module_name="quorate.kubernetes.smoke_test", module_args={**arguments, "check": check}, task_vars=task_vars
             )
@@ -77,6 +78,8 @@ class ActionModule(_api.ApiAction):
             return "check mode creates no pods"
         if check == "cleanup":
             return "nothing was created" if outcomes["pods"].skipped else ""
+        if check == "storage" and not self._task.args.get("volume_image"):
+            return "the task has no volume_image"
         return "" if nodes else "an earlier check has left no node to test"
 
 

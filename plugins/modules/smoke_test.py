@@ -12,6 +12,7 @@ version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
   - Tests pods, logs and exec, the scheduler, the pod network, Services, DNS and a rolling update, in a namespace of its own.
+  - It also tests volumes, LoadBalancer addresses and Traefik, if these add-ons are on.
   - It runs on a master, prints each check and a report, and removes its objects and those of earlier tests.
   - A failed check does not fail the task. See RV(passed).
   - Needs the fact C(cluster_topology). It tests the nodes of the play, and the master that it runs on.
@@ -32,9 +33,14 @@ attributes:
 options:
   image:
     description:
-      - A CoreDNS image, which all pods of the test run.
+      - A CoreDNS image, which the pods of the test run.
     type: str
     required: true
+  volume_image:
+    description:
+      - An image with a shell, for the pods that use a volume. Without it, volumes are not tested.
+    type: str
+    default: ""
   sample:
     description:
       - Largest number of nodes that get pods.
@@ -59,7 +65,7 @@ options:
     description:
       - The check of this execution. Set by the action plugin.
     type: str
-    choices: [nodes, pods, logs, scheduler, network, services, dns, rolling_update, cleanup]
+    choices: [nodes, pods, logs, scheduler, network, services, dns, rolling_update, storage, load_balancer_addresses, ingress, cleanup]
   namespace:
     description:
       - Namespace of the test. Set by the action plugin.
@@ -127,6 +133,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,
     "image": {"type": "str", "required": True},
+    "volume_image": {"type": "str", "default": ""},
     "sample": {"type": "int", "default": 10},
     "cordoned": {"type": "bool", "default": False},
     "dns_required": {"type": "bool", "default": True},

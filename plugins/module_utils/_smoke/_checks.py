@@ -18,6 +18,7 @@ from typing import TypeVar
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import (
+    _addon_checks,
     _cluster,
     _dns,
     _network_verdict,
@@ -53,6 +54,7 @@ class Settings:
     sample: int
     cordoned: bool
     wait_timeout: float
+    volume_image: str = ""
 
     @property
     def patience(self) -> float:
@@ -76,12 +78,13 @@ class Checks:
         self._ask = ask
         self._cluster = _cluster.Cluster(connect(settings.server), settings.namespace)
         self._objects = _objects.Objects(settings.namespace, settings.image, lifetime=int(1800 + 15 * settings.wait_timeout))
+        self._addons = _addon_checks.AddonChecks(self._cluster, self._objects, self._nodes, seconds=settings.wait_timeout)
 
     def run(self, check: str, *, preview: bool) -> Outcome:
         """Run a check. The action plugin runs only the first one in a preview, and the others only with nodes."""
         if check == "nodes":
             return self._select(preview=preview)
-        return {
+        checks: dict[str, Callable[[], Outcome]] = {
             "pods": self._start_pods,
             "logs": self._logs,
             "scheduler": self._scheduler,
@@ -89,8 +92,12 @@ class Checks:
             "services": self._services,
             "dns": self._resolve,
             "rolling_update": self._rolling_update,
+            "storage": lambda: self._addons.storage(image=self._settings.volume_image, masters=self._settings.api_servers),
+            "load_balancer_addresses": lambda: self._addons.load_balancer(self._ask),
+            "ingress": self._addons.ingress,
             "cleanup": self._clean_up,
-        }[check]()
+        }
+        return checks[check]()
 
     # --- nodes and pods ------------------------------------------------------------------------------------------------
 
@@ -176,7 +183,7 @@ class Checks:
         findings = merged(finding for one in placed() for finding in _scheduler_verdict.findings(*one))
         # Make room for the rolling update.
         for name in cases:
-            self._cluster.delete_pod(name)
+            self._cluster.delete("Pod", name)
         taints = " and taints" if _scheduler_verdict.tainted(nodes) else "; taints are not tested, because none of these nodes has one"
         return Outcome(self._nodes, f"resources, affinity{taints}", findings)
 
@@ -229,7 +236,15 @@ class Checks:
             same_node={node: failed[_objects.SAME_NODE, node] for node in clients},
         )
         good = [node for node in self._nodes if not any(node in finding.nodes for finding in findings)]
+        if not findings:
+            findings = self._service_from_host()
         return Outcome(good, f"from {count(len(clients), 'node')}, with TCP and UDP", findings)
+
+    def _service_from_host(self) -> list[Finding]:
+        """Pods always have a default route, but a host may have none."""
+        runner, address = self._settings.runner, self._cluster.read("Service", _objects.ANY_NODE)["spec"]["clusterIP"]
+        query = _dns.Query(address, _objects.SERVICE_PORT, _objects.question(), True, SERVER)
+        return _network_verdict.service_from_host(runner, self._repeat({runner: query}, self._ask)[runner])
 
     def _resolve(self) -> Outcome:
         servers = self._cluster.dns_servers()
@@ -337,6 +352,8 @@ class Checks:
             )
             for name, one in left().items()
         ]
+        if self._settings.volume_image and (volumes := self._addons.volumes_left()):
+            return Outcome(self._nodes, "a volume is left", [*findings, *volumes])
         return Outcome(self._nodes, "a namespace is left" if findings else "nothing is left", findings)
 
 

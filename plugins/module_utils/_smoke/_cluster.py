@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._volumes import VOLUMES
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns, _objects
 
 Object = dict[str, Any]
@@ -23,12 +24,16 @@ PRIORITY_CLASSES = _client.Resource("/apis/scheduling.k8s.io/v1", "priorityclass
 RESOURCES = {
     "Deployment": _client.Resource("/apis/apps/v1", "deployments", namespaced=True),
     "Event": _client.Resource("/api/v1", "events", namespaced=True),
+    "HTTPRoute": _client.Resource("/apis/gateway.networking.k8s.io/v1", "httproutes", namespaced=True),
+    "Ingress": _client.Resource("/apis/networking.k8s.io/v1", "ingresses", namespaced=True),
     "Namespace": NAMESPACES,
+    "PersistentVolumeClaim": _client.Resource("/api/v1", "persistentvolumeclaims", namespaced=True),
     "Pod": _client.PODS,
     "PriorityClass": PRIORITY_CLASSES,
     "Service": _client.Resource("/api/v1", "services", namespaced=True),
     "ServiceAccount": _client.Resource("/api/v1", "serviceaccounts", namespaced=True),
 }
+ADDRESS_POOLS = _client.Resource("/apis/metallb.io/v1beta1", "ipaddresspools", namespaced=True)
 DNS_ENDPOINTS = _client.Resource("/apis/discovery.k8s.io/v1", "endpointslices", namespaced=True).path(namespace="kube-system")
 
 
@@ -66,8 +71,8 @@ class Cluster:
     def label(self, pod: str, label: str) -> None:
         self._client.merge(self.path("Pod", pod), {"metadata": {"labels": {label: "true"}}}, manager=MANAGER)
 
-    def delete_pod(self, name: str) -> None:
-        self._client.delete(self.path("Pod", name))
+    def delete(self, kind: str, name: str) -> None:
+        self._client.delete(self.path(kind, name))
 
     def read(self, kind: str, name: str) -> Object:
         return self._client.request("GET", self.path(kind, name))
@@ -87,6 +92,29 @@ class Cluster:
 
     def warnings(self) -> list[Object]:
         return self._client.collection(self.path("Event"), query=_client.with_field("type", "Warning"))
+
+    def events(self, name: str) -> dict[str, str]:
+        """The last message for each reason in the Events of an object."""
+        listed = self._client.collection(self.path("Event"), query=_client.with_field("involvedObject.name", name))
+        return {one.get("reason", ""): one.get("message", "") for one in listed}
+
+    def has_address_pool(self) -> bool:
+        return bool((self._client.get(ADDRESS_POOLS.path()) or {}).get("items"))
+
+    def traefik_address(self) -> str:
+        return str(self._client.request("GET", RESOURCES["Service"].path(**_objects.TRAEFIK))["spec"]["clusterIP"])
+
+    def discard_volumes(self) -> dict[str, str]:
+        """Have the provisioner delete the volumes of all smoke tests once their claims are gone. Returns the namespace of each."""
+        found = {}
+        for volume in self._client.collection(VOLUMES.path()):
+            name, claim = volume["metadata"]["name"], volume["spec"].get("claimRef") or {}
+            if not _objects.is_own_claim(claim):
+                continue
+            found[name] = claim["namespace"]
+            if volume["spec"]["persistentVolumeReclaimPolicy"] != "Delete":
+                self._client.merge(VOLUMES.path(name=name), {"spec": {"persistentVolumeReclaimPolicy": "Delete"}}, manager=MANAGER)
+        return found
 
     def dns_servers(self) -> list[tuple[str, str, int]]:
         """Node, address and UDP port of each ready endpoint of the cluster's DNS."""

@@ -6,7 +6,9 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import ADDONS
 
 CHECKS = {
     "nodes": "Nodes are Ready",
@@ -17,9 +19,12 @@ CHECKS = {
     "services": "Services",
     "dns": "DNS",
     "rolling_update": "Rolling update",
+    "storage": "Volumes",
+    "load_balancer_addresses": "LoadBalancer",
+    "ingress": "Ingress",
     "cleanup": "Cleanup",
 }
-"""The title of each check, in the order of a run."""
+"""The title of each check, in the order of a run. The check of an add-on is named like the kind of its hosts."""
 
 PASSED, FAILED, SKIPPED = "passed", "failed", "skipped"
 
@@ -65,6 +70,11 @@ class Outcome:
         if self.findings:
             return FAILED
         return SKIPPED if self.skipped else PASSED
+
+
+def checks(kinds: Collection[str]) -> dict[str, str]:
+    """The checks for a cluster whose nodes have these kinds."""
+    return {check: title for check, title in CHECKS.items() if check in kinds or check not in ADDONS}
 
 
 def merged(findings: Iterable[Finding]) -> list[Finding]:

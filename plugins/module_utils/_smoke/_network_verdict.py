@@ -133,6 +133,12 @@ def services(*, any_node: Mapping[str, Collection[str]], same_node: Mapping[str,
     return merged(findings)
 
 
+def service_from_host(master: str, error: str) -> list[Finding]:
+    """What follows from the error of a master's own request to a Service that pods reach."""
+    cause = "It has no route to the Service network, or its firewall drops the packets. See docs/downloads.md#route-the-service-network."
+    return [Finding((master,), f"the host does not reach a Service, so its API server reaches no webhook: {error}", cause)] if error else []
+
+
 def dns(*, clients: Mapping[str, Mapping[str, str]], servers: Mapping[str, str]) -> list[Finding]:
     """What follows from look-ups.
 

@@ -3,15 +3,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the objects that the smoke test creates.
 
-All pods run CoreDNS, because every node has its image or can pull it: with each container runtime and architecture, and without the Internet.
+The pods run CoreDNS, because every node has its image or can pull it: with each container runtime and architecture, and without the Internet.
 A server answers a DNS query with its own name. A client also forwards queries, and the name in a query selects the target. So the answer to a query
 that is sent to a client proves the path from this pod to the target, over the protocol of the query.
+Only the pods with a volume need a shell. They run the image with which the add-on creates volumes.
 """
 
 from __future__ import annotations
 
 import dataclasses
 import hashlib
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
@@ -31,6 +33,13 @@ SERVICE_PORT = 53
 SERVER, CLIENT, PLACEMENT = "server", "client", "placement"
 ANY_NODE, SAME_NODE, ROLLING = "any-node", "same-node", "rolling"
 """Names of the Services. The Deployment is named like its Service."""
+BALANCED, WEB = "balanced", "web"
+"""Names of the Service of type LoadBalancer, and of the one behind Traefik and its routes."""
+WRITER, READER = "writer", "reader"
+
+STORAGE_CLASS = "local-path"
+TRAEFIK = {"name": "traefik", "namespace": "kube-system"}
+"""Its Service and its Gateway. The IngressClass has this name too."""
 
 # Below -10, so that the cluster autoscaler adds no node for a pod that has to stay Pending.
 PRIORITY = -1000
@@ -44,6 +53,11 @@ Object = dict[str, Any]
 def pod_name(part: str, node: str) -> str:
     """Name of the server or client of a node. The name of a node may be too long for a label."""
     return f"{part}-{hashlib.sha256(node.encode()).hexdigest()[:10]}"
+
+
+def is_own_claim(reference: Mapping[str, Any]) -> bool:
+    """Whether the claimRef of a volume is that of a smoke test, of this run or an earlier one."""
+    return reference.get("name") == reference.get("namespace") and bool(re.fullmatch(f"{PREFIX}[0-9a-f]+", reference.get("name", "")))
 
 
 def question(target: str = "", *, large: bool = False) -> str:
@@ -168,10 +182,53 @@ class Objects:
             },
         }
 
+    def claim(self) -> Object:
+        """It is named like its namespace. That identifies its volume after a killed run, because a volume gets no labels from its claim."""
+        spec = {"storageClassName": STORAGE_CLASS, "accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Mi"}}}
+        return {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": self._metadata(self.namespace), "spec": spec}
+
+    def volume_user(self, part: str, *, image: str, nodes: Sequence[str]) -> Object:
+        """The pod that writes to the volume, or the one that reads it. The scheduler has to place it, or the claim is not bound."""
+        script = {WRITER: 'echo "$0" > proof', READER: 'read -r found < proof && test "$found" = "$0"'}[part]
+        spec = self._spec(
+            requests={},
+            name=part,
+            image=image,
+            command=["sh", "-c"],
+            args=[script, self.namespace],
+            workingDir="/data",
+            volumeMounts=[{"name": "data", "mountPath": "/data"}],
+            terminationMessagePolicy="FallbackToLogsOnError",
+        )
+        del spec["containers"][0]["readinessProbe"]
+        spec["securityContext"]["fsGroup"] = spec["securityContext"]["runAsGroup"]
+        spec |= {"affinity": on_nodes(nodes), "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": self.namespace}}]}
+        return self._pod(part, part=part, corefile="", spec=spec, requests={})
+
+    def load_balancer(self) -> Object:
+        return self._service(BALANCED, selector={ENDPOINT: "true"}, type="LoadBalancer", allocateLoadBalancerNodePorts=False)
+
+    def web_service(self) -> Object:
+        return self._service(WEB, selector={ENDPOINT: "true"}, ports=[{"name": "http", "protocol": "TCP", "port": HEALTH_PORT}])
+
+    def host(self, kind: str) -> str:
+        """The host name of a route. It is unique, so that the route takes no request from the user's."""
+        return f"{kind.lower()}.{self.namespace}.{ZONE}"
+
+    def routes(self) -> list[Object]:
+        path = {"path": "/", "pathType": "Prefix", "backend": {"service": {"name": WEB, "port": {"number": HEALTH_PORT}}}}
+        ingress = {"ingressClassName": TRAEFIK["name"], "rules": [{"host": self.host("Ingress"), "http": {"paths": [path]}}]}
+        rule = {"backendRefs": [{"name": WEB, "port": HEALTH_PORT}]}
+        route = {"parentRefs": [TRAEFIK], "hostnames": [self.host("HTTPRoute")], "rules": [rule]}
+        return [
+            {"apiVersion": "networking.k8s.io/v1", "kind": "Ingress", "metadata": self._metadata(WEB), "spec": ingress},
+            {"apiVersion": "gateway.networking.k8s.io/v1", "kind": "HTTPRoute", "metadata": self._metadata(WEB), "spec": route},
+        ]
+
     def _metadata(self, name: str) -> Object:
         return {"name": name, "namespace": self.namespace}
 
-    def _service(self, name: str, *, selector: Mapping[str, str], **spec: str) -> Object:
+    def _service(self, name: str, *, selector: Mapping[str, str], **spec: Any) -> Object:
         ports = [{"name": kind.lower(), "protocol": kind, "port": SERVICE_PORT, "targetPort": PORT} for kind in ("TCP", "UDP")]
         return {
             "apiVersion": "v1",

@@ -8,7 +8,7 @@ smoke_test_cordoned: false
 # Seconds to wait for pods. A request that fails is repeated for a sixth of this time.
 smoke_test_timeout: 120
 
-# A CoreDNS image, which all pods of the test run. By default that of the cluster's DNS.
+# A CoreDNS image, which the pods of the test run. By default that of the cluster's DNS.
 smoke_test_image: "{{ addons_coredns_image | default(cluster_topology.images.coredns[__smoke_test_image_source]) }}"
 
 # PKI directory on the control node, and the passphrase of their keys. By default those of the role pki.

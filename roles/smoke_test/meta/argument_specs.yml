@@ -28,7 +28,7 @@ argument_specs:
         default: 120
       smoke_test_image:
         description:
-          - A CoreDNS image, which all pods of the test run. By default that of the cluster's DNS.
+          - A CoreDNS image, which the pods of the test run. By default that of the cluster's DNS.
         type: str
       smoke_test_pki_directory:
         description:

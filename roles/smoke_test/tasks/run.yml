@@ -9,6 +9,7 @@
     sample: "{{ smoke_test_sample }}"
     # The API server of this master may be down, so use the load balancer.
     server: "{{ cluster_topology.api.local }}"
+    volume_image: "{{ __smoke_test_volume_image if 'storage' in cluster_topology.hosts[cluster_topology.masters[0]].kinds else omit }}"
     wait_timeout: "{{ smoke_test_timeout }}"
   # The certificate of this task may change the whole cluster, so no worker gets it.
   delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(lookup('quorate.kubernetes.plan', 'survey.masters')) }}"

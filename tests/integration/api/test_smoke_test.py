@@ -88,7 +88,7 @@ def remains(cluster: harness.Cluster) -> list[str]:
 def test_all_checks(cluster: harness.Cluster) -> None:
     before = [node["spec"] for node in cluster.get("nodes", *NODES)["items"]]
     with scheduler_and_kubelets(cluster):
-        outcomes = {check: run_check(cluster, check, wait_timeout=1 if check == "logs" else 120) for check in _model.CHECKS}
+        outcomes = {check: run_check(cluster, check, wait_timeout=1 if check == "logs" else 120) for check in _model.checks(())}
     # There is no kubelet that could answer.
     finding = outcomes.pop("logs").findings[0]
     assert "logs and exec" in finding.what

@@ -15,7 +15,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.lab import paths, platform
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _cluster, _dns, _objects
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _cluster, _dns, _objects, _web
 
 SERVER, CLIENT, DNS, NOBODY = (f"127.77.0.{number}" for number in (1, 2, 3, 4))
 CLUSTER_DNS = """cluster.local:1053 {
@@ -67,7 +67,7 @@ def _pods(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
 
 
 @pytest.mark.usefixtures("_pods")
-def test_queries() -> None:
+def test_queries(monkeypatch: pytest.MonkeyPatch) -> None:
     """One test, because the addresses and the port are fixed."""
 
     def problem(name: str, expected: str, *, tcp: bool, record: int = _dns.TXT, address: str = CLIENT) -> str:
@@ -85,3 +85,5 @@ def test_queries() -> None:
     assert problem(large, "server-a", tcp=True) == ""
     # The answer is too large for a packet, so UDP gets none.
     assert problem(large, "server-a", tcp=False) != ""
+    monkeypatch.setitem(_web.PORTS, "http", _objects.HEALTH_PORT)
+    assert _web.problem(SERVER, "ingress.smoke.test") == ""

@@ -74,3 +74,9 @@ def test_node_without_services_is_left_out_of_later_checks() -> None:
 @pytest.mark.parametrize(("required", "state"), [(True, "failed"), (False, "skipped")])
 def test_cluster_without_dns(required: bool, state: str) -> None:
     assert run("dns", lambda _query: "SERVFAIL", dns_required=required).state == state
+
+
+def test_master_without_a_route_to_services_fails_and_stays_in_later_checks() -> None:
+    outcome = run("services", lambda query: "Network is unreachable" if query.address == "10.96.0.7" else "")
+    assert [(finding.nodes, "no route" in finding.cause) for finding in outcome.findings] == [(("m1",), True)]
+    assert outcome.nodes == NODES

@@ -1,0 +1,23 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: sends one HTTP request through Traefik to a server of the smoke test."""
+
+from __future__ import annotations
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _http
+
+PORTS = {"http": 80, "https": 443}
+
+
+def problem(address: str, host: str) -> str:
+    """Why a request for a host name does not get the answer of CoreDNS; empty if it does."""
+    for scheme, port in PORTS.items():
+        # No certificate is valid for the host name of the test, and the request has no secret.
+        answer = _http.http_request(f"{scheme}://{address}:{port}/health", headers={"Host": host}, context=_http.tls_context())
+        # Users may redirect all requests to HTTPS.
+        if not 300 <= answer.status < 400:
+            break
+    if (answer.status, answer.body) == (200, "OK"):
+        return ""
+    return f"HTTP {answer.status} {answer.body.strip()[:60]!r}" if answer.status else answer.body
