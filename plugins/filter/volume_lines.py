@@ -40,7 +40,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _volume_report
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _volume_report
 
 
 def volume_lines(_input: Mapping[str, Any], hosts: Sequence[str]) -> str:

@@ -15,7 +15,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import by_node_name, node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _volume_report
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _volume_report
 
 ABANDON = "add -e remove_abandon_volumes=true"
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _volume_report
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _volume_report
 
 
 @pytest.mark.parametrize(
