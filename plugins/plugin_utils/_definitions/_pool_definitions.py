@@ -12,6 +12,7 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import ADDONS
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _network_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
@@ -64,7 +65,8 @@ class Definition:
             "network": self._pool["network"],
             "name_command": self._pool["name_command"],
             "servers": list(api["servers"].values()) if api["balanced"] else [api["local"]],
-            "kinds": programs["kinds"],
+            # An add-on whose images come from a registry needs no new revision.
+            "kinds": [kind for kind in programs["kinds"] if kind not in ADDONS],
             "trust": {one["path"]: (self._store.chain if one.get("chain") else self._store.trusted)("kubernetes") for one in pki["trust"]},
             "issuer": _pool_secrets.signer(self._store),
             "certificate_seconds": certificate_days * 24 * 3600,

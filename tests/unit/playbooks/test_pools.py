@@ -43,6 +43,8 @@ PLAYBOOK = """
 """
 PASSWORD = "password-of-the-registry"
 COMMON = {
+    "addons_storage": True,
+    "addons_load_balancer_addresses": ["192.0.2.240/28"],
     "node_firewall_networks": None,
     "artifacts_source": "directory",
     "artifacts_directory": "{{ inventory_dir }}/../programs",
@@ -154,6 +156,16 @@ def test_machine_gets_the_variables_of_all_and_its_own_values(published):
     assert "--node-ip=10.0.1.7" in files["/etc/systemd/system/kubelet.service"]
     assert "192.0.2.1:6443" in files["/etc/kubernetes/load-balancer/haproxy.cfg"]
     assert [path for path, text in files.items() if "@NODE" in text or "quorate-mark" in text or "swappiness" in text] == []
+
+
+def test_machine_gets_the_images_of_addons_except_those_for_volumes(published):
+    definition = json.loads(published[2]["quorate-pool-web"]["definition.json"])
+    paths = [
+        file["path"] for file in definition["programs"]["amd64"]["files"] if file["path"].split("/")[-3] in _component_table.of_addons()
+    ]
+    assert [os.path.basename(path) for path in paths] == ["metallb_controller.tar", "metallb_speaker.tar"]
+    assert all(path in files_of(published, "web")["/etc/systemd/system/container-images.service"] for path in paths)
+    assert set(definition["kinds"]).isdisjoint(_component_table.ADDONS)
 
 
 def test_settings_apply_to_their_pool_only(published):
