@@ -27,7 +27,7 @@ additional_build_files:
 additional_build_steps:
   prepend_galaxy:
     - COPY _build/collection/*.tar.gz /collection.tar.gz
-  # RHEL and CentOS Stream lack these packages. Both are static binaries, so they run on any base image.
+  # RHEL and CentOS Stream lack these packages. All are static binaries, so they run on any base image.
   append_final:
     # For backup storage.
     - >-
@@ -37,4 +37,9 @@ additional_build_steps:
     - >-
       COPY --from=ghcr.io/sigstore/cosign/cosign:v3.1.6@sha256:7d08ec40d6f6fd9ced81a498c367ee6d4dd90d73218f58a791f78661bdbef769
       /ko-app/cosign /usr/local/bin/cosign
-    - RUN rclone version && cosign version
+    # For charts. Helm publishes no image. On ARM, use the archive for arm64 and its checksum.
+    - >-
+      RUN cd /tmp && curl --fail --location --output helm.tar.gz https://get.helm.sh/helm-v4.2.0-linux-amd64.tar.gz
+      && echo "97dbeb971be4ac4b27e3839976d9564c0fb35c6f3b1da89dd1e292d236af4096  helm.tar.gz" | sha256sum --check
+      && tar -xzf helm.tar.gz --no-same-owner --strip-components=1 linux-amd64/helm && rm helm.tar.gz && mv helm /usr/local/bin/helm
+    - RUN rclone version && cosign version && helm version

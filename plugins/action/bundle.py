@@ -17,9 +17,15 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._pla
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _cache, _skopeo
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _archive, _control, _options, _packages, _standalone
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import (
+    _archive,
+    _control,
+    _options,
+    _packages,
+    _standalone,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._archive import File
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bundle_needs, _programs
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bundle_charts, _bundle_needs, _programs
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions._bundle_needs import Need
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _warning
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
@@ -71,8 +77,12 @@ class ActionModule(_base.LocalAction):
         _archive.check_place(path)
         _control.pip()
         files = _control.collection(private=[topology["directory"], topology["inventory_directory"]])
+        charts = _bundle_charts.Charts(self._templar, task_vars, progress=self._progress)
         files |= _control.programs(
-            arguments["programs"], needs_rclone=_bundle_needs.needs_rclone(task_vars), architecture=target["architecture"]
+            arguments["programs"],
+            needs_rclone=_bundle_needs.needs_rclone(task_vars),
+            architecture=target["architecture"],
+            helm=charts.helm(),
         )
         needs = self._needs(arguments, task_vars)
         if arguments["state"] == "prepared":
@@ -81,8 +91,10 @@ class ActionModule(_base.LocalAction):
         files |= {_standalone.ARTIFACTS + key: file for key, file in self._artifacts(needs).items()}
         images = {image.directory: image for need in needs for image in need.images}
         if self._task.check_mode:
+            files |= {name: File(b"", digest) for name, digest in charts.pins().items()}
             unknown = [*(f"{directory}/manifest.json" for directory in images), *_packages.announced(staging)]
             return _prediction(path, files | dict.fromkeys(unknown, UNKNOWN), about)
+        files |= charts.files()
         for directory, image in images.items():
             _skopeo.for_registry(image.pulled, directory=str(staging / directory), progress=self._progress)
         self._progress(f"download the Python packages for Python {target['python']} on {target['architecture']}")
@@ -98,6 +110,7 @@ class ActionModule(_base.LocalAction):
             f"It is for hosts with {' and '.join(arguments['architectures'])}, and a control node with Python {target['python']} on "
             f"{target['architecture']}.",
             _packages.summary(files),
+            *charts.report(),
             "Take it along with the inventory, whose checksum file now has its binaries. Check both with the playbook check_bundle.",
         ]
         return _result([] if before == after else _plan(path, before.get("files", {}), after["files"]), report=report)

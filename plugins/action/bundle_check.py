@@ -12,8 +12,14 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _cache
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _archive, _control, _options, _packages, _standalone
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bundle_needs
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import (
+    _archive,
+    _control,
+    _options,
+    _packages,
+    _standalone,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bundle_charts, _bundle_needs
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -37,7 +43,9 @@ class ActionModule(_base.LocalAction):
         self._display.display(f"bundle: read {path}")
         manifest, contents = _standalone.verified(path)
         repositories = _packages.repositories(manifest["files"], contents.documents.__getitem__)
-        if problems := list(dict.fromkeys(self._problems(manifest, repositories, arguments, task_vars))):
+        charts = _bundle_charts.Charts(self._templar, task_vars, progress=self._display.display)
+        found = [*self._problems(manifest, repositories, arguments, task_vars), *_chart_problems(manifest["files"], charts)]
+        if problems := list(dict.fromkeys(found)):
             raise _base.Refused(
                 f"The bundle {path} is intact, but does not fit this inventory:{_standalone.listed(problems)}"
                 "Write a new one with the playbook bundle, this inventory and this collection."
@@ -46,6 +54,7 @@ class ActionModule(_base.LocalAction):
             f"{path} is intact, and has all that this inventory needs on {' and '.join(arguments['architectures'])}.",
             f"The control node needs Python {manifest['python']} on {manifest['architecture']}, and ssh.",
             _packages.summary(manifest["files"]),
+            *charts.report(),
         ]
         return {"report": report + ([] if os.path.isdir(path) else [f"SHA-256: {_archive.File.at(path).digest}"])}
 
@@ -76,6 +85,16 @@ def _artifact_problems(files: Mapping[str, str], needs: Sequence[_bundle_needs.N
                 yield f"it lacks {name}"
             elif pins.get(name, files[name]) != files[name]:
                 yield f"{name} has another checksum than in {lock_file.path}"
+
+
+def _chart_problems(files: Mapping[str, str], charts: _bundle_charts.Charts) -> Iterator[str]:
+    if charts and f"{_standalone.PROGRAMS}helm" not in files:
+        yield "it lacks helm for the control node"
+    for name, pin in charts.pins().items():
+        if name not in files:
+            yield f"it lacks {name}"
+        elif pin not in ("", files[name]):
+            yield f"{name} has another checksum than in the checksum file"
 
 
 def _control_problems(manifest: Mapping[str, Any], arguments: Mapping[str, Any], *, needs_rclone: bool) -> Iterator[str]:

@@ -72,7 +72,7 @@ class ActionModule(_base.LocalAction):
                 failure = str(error)
             else:
                 return release.result
-        return {**release.result, "failed": True, "msg": f"Release {release.chart.title} of addons_extra.{arguments['name']}: {failure}"}
+        return {**release.result, "failed": True, "msg": f"Release {release.chart.title}: {failure}"}
 
 
 class _Release:
@@ -87,7 +87,7 @@ class _Release:
         self._values: Mapping[str, Any] = {}
         self._chart_text = ""
         self.chart = _model.Chart.of(arguments["name"], arguments["chart"])
-        self.result: dict[str, Any] = {"changed": False, "diff": []}
+        self.result: dict[str, Any] = {"changed": False, "plan": [], "diff": []}
 
     def present(self) -> None:
         directory = self._arguments["relative_to"]
@@ -102,7 +102,7 @@ class _Release:
         if not (reason := self._history.reason(source.digest, self._values) or ("objects are missing" if missing else "")):
             return
         wanted = _render.Wanted(self.chart, source.content, self._values)
-        rendering = self._render(wanted, cluster)
+        rendering = self._rendering(wanted, cluster)
         if self._arguments["state"] == "fetched":
             return
         self._note_deployment(wanted, rendering, before=[thing for thing in before if thing not in missing], reason=reason)
@@ -159,7 +159,7 @@ class _Release:
         minutes = _api.IDENTITY_MINUTES + math.ceil(_apply.longest(self._arguments["wait_timeout"]) / 60) * self._applies
         return Cluster(_access.connect(_access.servers(self._topology), store=self._store, helm=self._helm, minutes=minutes), self.chart)
 
-    def _render(self, wanted: _render.Wanted, cluster: Cluster | None) -> _render.Rendering:
+    def _rendering(self, wanted: _render.Wanted, cluster: Cluster | None) -> _render.Rendering:
         self._chart_text = wanted.content.text
         is_early = self._arguments["state"] == "fetched" or (self._arguments["after_changes"] and not self._applies)
         kubernetes = self._topology["versions"]["kubernetes"]
@@ -209,7 +209,7 @@ class _Release:
             host=_journal.CLUSTER,
         )
         lines = [line for what, own in changes for line in (what, *own)]
-        self.result = {"changed": True, "diff": [_diff.of_plan([f"{action} release {self.chart.title}: {head}", *lines])]}
+        self.result = {"changed": True, "plan": details, "diff": [_diff.of_plan([f"{action} release {self.chart.title}: {head}", *lines])]}
         if self._applies:
             # The history shows it even if the run is killed.
             notes.save(has_changed=True)

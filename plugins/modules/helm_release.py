@@ -80,4 +80,10 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+plan:
+  description: The chart, and what happens to each object that differs.
+  returned: success
+  type: list
+  elements: str
+  sample: [chart shop 1.0.0 -> shop 1.1.0 (another chart), update Deployment shop]
 """

@@ -22,6 +22,7 @@ PACKAGES = {
 # The programs of the files that compute a command.
 COMPUTED = {
     "_pki/_external_signer.py": (),  # that of the user
+    "_charts/_helm.py": ("helm",),
     "_bundle/_control.py": ("pip3",),
     "_bundle/_standalone.py": (),  # Python, and what it has installed
     "_artifacts/_signatures.py": ("cosign", "gpgv"),
@@ -75,7 +76,7 @@ def test_programs_are_found(source, expected):
 def test_environment_has_all_programs(index, platform):
     installed = re.findall(rf"(?m)^([\w.+-]+) \[.*\bplatform:{platform}\b", (ROOT / "bindep.txt").read_text("utf-8"))
     steps = yaml.safe_load((ROOT / "docs/examples/execution-environment.yml").read_text("utf-8"))["additional_build_steps"]["append_final"]
-    copied = re.findall(r"(?m)^COPY .* /usr/local/bin/(\S+)$", "\n".join(steps))
+    copied = re.findall(r"(?m)^(?:COPY|RUN) .* /usr/local/bin/(\S+)$", "\n".join(steps))
     missing = {
         program: file
         for program, file in programs_of_the_control_node().items()

@@ -58,11 +58,13 @@ def collection(*, private: Sequence[str], root: Path = ROOT) -> dict[str, File]:
     return {**files, _standalone.SCRIPT: File.at(_standalone.__file__)}
 
 
-def programs(paths: Sequence[str], *, needs_rclone: bool, architecture: str) -> dict[str, File]:
-    """The programs of the user. rclone is that of this machine, unless it is among them."""
+def programs(paths: Sequence[str], *, needs_rclone: bool, architecture: str, helm: str = "") -> dict[str, File]:
+    """The programs of the user. rclone and the path C(helm) are those of this machine, unless they are among them."""
     found = {os.path.basename(path): path for path in paths}
     if len(found) < len(set(paths)):
         raise BundleError("bundle_programs has two files with the same name. Remove one of them.")
+    if helm:
+        found.setdefault("helm", helm)
     if needs_rclone and "rclone" not in found:
         found["rclone"] = shutil.which("rclone") or ""
         if not found["rclone"]:
@@ -73,8 +75,8 @@ def programs(paths: Sequence[str], *, needs_rclone: bool, architecture: str) -> 
         with open(path, "rb") as file:
             start = file.read(20)
         is_fit = start.startswith(b"\x7fELF") and int.from_bytes(start[18:], "little") == _MACHINES[architecture][1]
-        # An rclone that is a script only starts the real one, which would stay behind.
-        if not (is_fit or (start.startswith(b"#!") and name != "rclone")):
+        # An rclone or a Helm that is a script only starts the real one, which would stay behind.
+        if not (is_fit or (start.startswith(b"#!") and name != "rclone" and path != helm)):
             raise BundleError(f"{path} is no binary for Linux on {architecture}. Download one, and name it in bundle_programs.")
     return {PROGRAMS + name: File.at(path) for name, path in found.items()}
 

@@ -96,13 +96,12 @@ class Helm:
         seconds: float = SECONDS,
         progress: Callable[[float], None] | None = None,
     ) -> str:
+        self._end_if_orphaned()
         began = shown = time.monotonic()
         with ThreadPoolExecutor(1) as thread, self._started(path, words) as process:
             ended = thread.submit(process.communicate, stdin)
             while not wait([ended], timeout=0.5).done:
-                if os.getppid() != self._parent:
-                    # The process of a task survives a kill of Ansible. It must neither go on nor roll back.
-                    raise SystemExit(1)
+                self._end_if_orphaned()
                 if (now := time.monotonic()) - began > seconds:
                     raise HelmError(f"helm {words[0]} did not end within {seconds:g} s")
                 if progress and now - shown >= PROGRESS_SECONDS:
@@ -116,6 +115,11 @@ class Helm:
                 reason = " ".join(re.findall(r"(?m)^\t(.*)", output)) or reason
             raise HelmError(reason or f"helm {words[0]} ended with the code {process.returncode}")
         return output
+
+    def _end_if_orphaned(self) -> None:
+        """The process of a task survives a kill of Ansible. It must neither go on nor roll back."""
+        if os.getppid() != self._parent:
+            raise SystemExit(1)
 
     @contextlib.contextmanager
     def _started(self, path: str, words: Sequence[str]) -> Iterator[subprocess.Popen[bytes]]:

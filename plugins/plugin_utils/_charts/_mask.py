@@ -20,8 +20,10 @@ HIDDEN = "(hidden)"
 LONGEST_MESSAGE = 1500
 
 _WORD = re.compile(r"[^\W_]+")
-# Base64 with both cases and a digit, or with padding.
-_ENCODED = re.compile(r"(?<![\w+/])(?:(?=[\w+/]*[A-Z])(?=[\w+/]*\d)[\w+/]{24,}=*|[\w+/]{6,}=+(?=[\\\"']*(?:[\s,}\]]|$)))")
+# Base64 with both cases and a digit, or with padding. Helm names an object KIND/NAMESPACE/NAME.
+_ENCODED = re.compile(
+    r"(?<![\w+/])(?![A-Z][A-Za-z]+/[a-z0-9]+[/-])(?:(?=[\w+/]*[A-Z])(?=[\w+/]*\d)[\w+/]{24,}=*|[\w+/]{6,}=+(?=[\\\"']*(?:[\s,}\]]|$)))"
+)
 _OWN_WORDS = "hidden secret changed true false null n Helm"
 
 

@@ -56,7 +56,7 @@ def title(thing: Thing) -> str:
     return str(_manifests_plan.identity(thing))
 
 
-def annotations(thing: Thing) -> Mapping[str, Any]:
+def _annotations(thing: Thing) -> Mapping[str, Any]:
     return found if isinstance(found := thing["metadata"].get("annotations"), dict) else {}
 
 
@@ -67,7 +67,7 @@ def ownership(chart: Chart) -> dict[str, str]:
 
 def has(thing: Thing, wanted: Mapping[str, str]) -> bool:
     """Whether an object has these annotations."""
-    return wanted.items() <= annotations(thing).items()
+    return wanted.items() <= _annotations(thing).items()
 
 
 def is_kept(thing: Thing) -> bool:
@@ -76,12 +76,12 @@ def is_kept(thing: Thing) -> bool:
 
 def events(thing: Thing) -> set[str]:
     """When a hook runs, such as C(install). Empty for other objects."""
-    return {one.strip().lower().rpartition("-")[2] for one in str(annotations(thing).get("helm.sh/hook") or "").split(",")} - {""}
+    return {one.strip().lower().rpartition("-")[2] for one in str(_annotations(thing).get("helm.sh/hook") or "").split(",")} - {""}
 
 
 def is_replaced_with_data(hook: Thing) -> bool:
     """Whether Helm deletes a lasting volume or namespace before it runs this hook. No annotation prevents that."""
-    policy = str(annotations(hook).get("helm.sh/hook-delete-policy") or "before-hook-creation")
+    policy = str(_annotations(hook).get("helm.sh/hook-delete-policy") or "before-hook-creation")
     return hook["kind"] in KEPT_KINDS and hook["kind"] != DEFINITION and "before-hook-creation" in policy and "hook-succeeded" not in policy
 
 

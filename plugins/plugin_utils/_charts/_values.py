@@ -75,7 +75,7 @@ def in_clear_text(chart: Chart, *, directory: str, inventories: Iterable[str]) -
 
 def split(values: Any, clear: Collection[Leaf]) -> tuple[set[str], set[str]]:
     """The secret texts in some values, and the public ones."""
-    secret, public = set(), set()
+    secret, public = set[str](), set[str]()
     for key, text in leaves(values):
         if (key, text) in clear and not (text and _redaction.is_secret_name(key)):
             public |= {key, text}

@@ -19,4 +19,5 @@ bundle_python: ""
 bundle_control_architecture: ""
 
 # Paths of programs for that control node. With cluster_remote, the rclone of this machine is added unless the list has one.
+# So is its Helm, if addons_extra has a chart.
 bundle_programs: []

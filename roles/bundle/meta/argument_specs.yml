@@ -55,6 +55,7 @@ argument_specs:
       bundle_programs:
         description:
           - Paths of programs for that control node. With C(cluster_remote), the rclone of this machine is added unless the list has one.
+          - So is its Helm, if C(addons_extra) has a chart.
         type: list
         elements: path
         default: []

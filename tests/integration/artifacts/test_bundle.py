@@ -21,6 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _cache, _skopeo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _control, _standalone
 from tests.cluster.upstream import IMAGES, sha256
+from tests.integration.charts.conftest import ControlNode
 from tests.manual import pages
 
 from .test_download_example import FILES, HOSTS, UNPINNED, VERSIONS, publish, servers  # noqa: F401 - servers is a fixture
@@ -190,3 +191,30 @@ def test_image_of_another_architecture_is_refused(servers, tmp_path, monkeypatch
     cache, image = _cache.Cache(str(tmp_path / "cache")), f"{IMAGES}/pause:1"
     with pytest.raises(_plan.ArtifactError, match="only for amd64"):
         _skopeo.archive(artifact, pulled=image, tagged=image, lock_file=_cache.LockFile("", cache), cache=cache, progress=print)
+
+
+def test_charts_and_helm_cross_the_air_gap(servers, wheels, tmp_path):  # noqa: F811
+    publish(servers, ["amd64"])
+    far = ControlNode(tmp_path / "far")
+    far.helm("package", "shop", "--destination=packed")
+    far.helm("repo", "index", "packed")
+    servers.files |= {f"{IMAGES}/charts/{path.name}": path.read_bytes() for path in far.folder.glob("packed/*")}
+    row = {"chart": "shop", "repository": f"https://{IMAGES}/charts", "version": "1.0.0", "namespace": "shop"}
+    rows = {"shop": row, "later": {**row, "version": "2.0.0", "enabled": False}}
+    side = Side(tmp_path / "near", servers, wheels, **own_builds(addons_extra=rows, addons_helm=str(far.binary)))
+
+    assert "only those in bundle_images" in side.run("bundle")
+
+    assert side.names("artifacts/") - keys("amd64") == {"chart-shop.shop/1.0.0/all/shop.tgz"}
+    assert "changed=1" not in side.run("bundle", "--check") + side.run("check_bundle")
+    newer = {**row, "version": "1.1.0"}
+    assert "it lacks artifacts/chart-shop.shop/1.1.0/" in side.run(
+        "check_bundle", "-e", json.dumps({"addons_extra": {"shop": newer}}), code=2
+    )
+    subprocess.run(["tar", "-xf", side.folder / "bundle.tar"], cwd=far.folder, check=True)
+    shutil.copy(side.folder / "inventory/artifacts.lock.txt", far.folder)
+    far.variables["artifacts_bundle"] = str(far.folder / "bundle")
+    # It does not trust this proxy, so a download would fail.
+    far.environment["HTTPS_PROXY"] = servers.url
+    assert "create Deployment shop" in far.run(row=row, helm="bundle/control/bin/helm", check=True)["output"]
+    assert "Write a new bundle" in far.refusal(row=newer, state="fetched")
