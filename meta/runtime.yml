@@ -3,6 +3,8 @@ requires_ansible: ">=2.18.0"
 action_groups:
   # module_defaults for all modules at once: group/quorate.kubernetes.all
   all:
+    - addon_records
+    - addons
     - api_clients_info
     - api_servers_info
     - artifacts

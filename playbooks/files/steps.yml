@@ -6,7 +6,6 @@
 # each       likewise, but one after the other
 # once       likewise, but only the first one that has answered, because the step works on the whole cluster
 # needs      a field of the plan that has to be true or filled. unless is the opposite
-# settings   variables of which the inventory has to set one. test_steps.py compares them with those that the tasks read
 # instance   events, for the etcd for Events
 # compares   the step finds out itself what differs. So the stages preview and verify run it too, in check mode, or the tasks that this names
 # registers  the variable with its result, from which the plan of each host is made
@@ -28,6 +27,7 @@ fetch:
   - {name: Send new CAs and keys to the backup storage before a host uses them, run: pki/send_keys, once: cluster.with_remote}
   # Before anything is installed, so that a missing or wrong file for one host stops the run for all.
   - {name: Check the packages of the bundle, run: node/check_bundle, hosts: survey.prepare_system}
+  - {name: Fetch and check the add-ons, run: addons/fetch, once: cluster.masters, needs: survey.has_addons}
   - name: Fetch and verify the binaries
     run: artifacts/fetch
     hosts: survey.to_compare
@@ -149,12 +149,7 @@ finish:
   - {name: Hand the nodes over to the cloud controller manager, run: addons/cloud_nodes, once: survey.nodes, needs: cluster.cloud_nodes, compares: true}
   - {name: Wait for the CNI of the inventory, run: addons/await_network, once: survey.nodes, needs: cluster.own_network_nodes}
   # After the nodes, because pods need a node that is ready.
-  - name: Apply the objects of the inventory
-    run: addons/objects
-    once: cluster.masters
-    settings: [addons_files, addons_objects, addons_text]
-    compares: true
-  - {name: Apply the add-ons, run: addons/install, once: cluster.masters, compares: true}
+  - {name: Apply the add-ons, run: addons/apply, once: cluster.masters, compares: true}
 
 after_changes:
   - {name: Run the hooks, run: cluster/hooks, hosts: cluster.hosts, needs: run.has_hooks}

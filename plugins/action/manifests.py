@@ -15,7 +15,6 @@ from ansible.utils.display import Display
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan, _object_record
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import SHOWN_PROBLEMS
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _reader
@@ -36,15 +35,16 @@ def objects_of(
     for option, value, kind in (("objects", objects, list), ("text", text, str), ("files", files, list)):
         if not isinstance(value, kind):
             raise _base.Refused(f"{option} must be {'a list' if kind is list else 'text'}, but it is {type(value).__name__}.")
+    # The action addons has read them.
+    if objects and all(isinstance(one, Manifest) for one in objects):
+        return objects
     directory = os.path.join(directory, os.path.expanduser(str(arguments.get("relative_to") or "")))
     given = _reader.Given(objects=objects, rendered=rendered, text=text, files=[*map(str, files)], directory=directory)
     reading = _reader.read(given, loader=loader)
     for warning in reading.warnings[:SHOWN_PROBLEMS]:
         Display().warning(warning)
     if reading.problems:
-        lines = [f"{problem.what}. {problem.remedy}." for problem in reading.problems[:SHOWN_PROBLEMS]]
-        more = [f"And {len(reading.problems) - len(lines)} more."] if len(reading.problems) > len(lines) else []
-        raise _base.Refused("\n".join(["No object was changed, because the manifests cannot be used:", *lines, *more]))
+        raise _base.Refused(reading.refusal())
     return reading.objects
 
 
@@ -54,13 +54,6 @@ def is_applied(arguments: Mapping[str, Any], objects: Iterable[Mapping[str, Any]
         return False
     wanted = _object_record.wanted_digest(objects, manager=arguments.get("field_manager", "quorate"))
     return any((one.get("objects") or {}).get(arguments.get("record", "")) == wanted for one in observed)
-
-
-def observed(task_vars: Mapping[str, Any]) -> list[Observation]:
-    """Facts of the masters. Workers are not trusted: a compromised one could claim that RBAC objects exist."""
-    hosts = _cluster_topology.hosts_of(task_vars)
-    masters = [name for name, host in hosts.items() if "master" in host["kinds"]]
-    return list(_observation.of_hosts(masters, task_vars.get("hostvars") or {}, run=_observation.run_of(task_vars)).values())
 
 
 def _note(notes: _journal.Notes, objects: list[Manifest], *, reported: Iterable[Mapping[str, Any]], action: str) -> None:
@@ -101,7 +94,7 @@ class ActionModule(_api.ApiAction):
         present = arguments.get("state", "present") == "present"
         if not objects:
             return {**_manifests_plan.report([]), "waiting": [], "executions": 0}
-        if is_applied(arguments, objects, observed(task_vars)):
+        if is_applied(arguments, objects, _observation.of_masters(task_vars)):
             steps = [
                 _manifests_plan.ObjectStep(_manifests_plan.identity(thing), _manifests_plan.UNCHANGED)
                 for thing in _manifests_plan.in_order(objects)

@@ -18,6 +18,7 @@ from ansible.errors import AnsibleError
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import NOT_CONTACTED, SHOWN_PROBLEMS, Problem, merge, render
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _awx
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _checks as _addon_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _variables as _deprecated_variables
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
@@ -265,7 +266,8 @@ class ActionModule(_base.LocalAction):
         """Only the first check of a run reads the manifests."""
         if arguments["run"] or not arguments["manifests"]:
             return [], []
-        return _inventory_check.check(inventory, directory=folder, loader=self._loader)
+        found = [check(inventory, directory=folder, loader=self._loader) for check in (_inventory_check.check, _addon_checks.check)]
+        return [one for problems, _warnings in found for one in problems], [one for _problems, warnings in found for one in warnings]
 
     def _tasks_problem(self, path: str) -> str:
         """Why a path is no tasks file; empty if it is one."""

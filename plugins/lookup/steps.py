@@ -87,7 +87,6 @@ def _turns(stage: str, variables: Mapping[str, Any], *, plan: _steps.Plan, want:
 
 
 def _items(turns: Sequence[_steps.Turn], variables: Mapping[str, Any], *, want: str) -> list[dict[str, Any]]:
-    turns = [turn for turn in turns if not turn.step.settings or any(name in variables for name in turn.step.settings)]
     if want == "in_order":
         batch = {str(name) for name in variables["ansible_play_batch"]}
         return [_item(turn, is_for_all=batch.issubset(turn.hosts)) for turn in turns if not batch.isdisjoint(turn.hosts)]

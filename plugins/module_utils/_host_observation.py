@@ -250,8 +250,14 @@ class Restart(TypedDict):
     seconds: float  # for how long it was down
 
 
+class Addons(TypedDict):
+    records: dict[str, str]  # the text of each, by add-on
+    unhealthy: dict[str, list[str]]  # what is wrong with the signs of health in a record
+    deployments: list[str]  # in kube-system, which the collection has applied
+
+
 class Sections(TypedDict, total=False):
-    """The module host_facts returns all but the last five. A module that changes a host returns what it has changed, and its action merges that in."""
+    """The module host_facts returns all but the last six. A module that changes a host returns what it has changed, and its action merges that in."""
 
     platform: Platform
     compressions: list[str]  # how data for the host may be compressed
@@ -272,6 +278,7 @@ class Sections(TypedDict, total=False):
     pod_network: PodNetwork | None  # None if the host has no subnet
     objects: dict[str, str | None] | None  # digests of what this master has applied, each None if the API has something else
     reboot: Reboot | None  # None in most playbooks
+    addons: Addons  # only on request, and if the API answers
     etcd_events: EtcdEvents  # only on members of the etcd for Events
     network: Network  # only on request
     outdated_pods: dict[

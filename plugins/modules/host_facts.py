@@ -121,6 +121,11 @@ options:
       - API server URL for checking objects that were applied from this host with O(quorate.kubernetes.manifests#module:record).
       - The host reads them with the client certificate of its controller manager, which may list all objects.
     type: str
+  addons:
+    description:
+      - Internal. Whether to read the records of the add-ons from O(objects_server).
+    type: bool
+    default: false
   etcd_directory:
     description:
       - etcd data directory, if the host should be an etcd member. The module then reads the health of a running member.
@@ -293,6 +298,10 @@ ansible_facts:
             - Null without O(objects_server), or if no API server responded.
           returned: always
           type: dict
+        addons:
+          description: Internal. The records of the add-ons, and their health.
+          returned: with O(addons), if the API server responds
+          type: dict
         reboot:
           description:
             - Why the host has to reboot. C(boot) changes with each boot. Null without O(reboot).
@@ -332,19 +341,21 @@ ansible_facts:
           type: dict
 """
 
+import contextlib
 import os
 import shutil
 import time
 from typing import TYPE_CHECKING, Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _observe as _addons_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _installed, _outdated_pods, _overrides, _reboot_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe as _components_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _observe as _etcd_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities, _files, _host, _platform, _system
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _network_observe, _pod_network
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _network_observe, _pod_network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _observe as _kubernetes_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _observe as _pki_observe
 
@@ -371,6 +382,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
         },
     },
     "objects_server": {"type": "str"},
+    "addons": {"type": "bool", "default": False},
     "etcd_directory": {"type": "path"},
     "etcd_events_directory": {"type": "path"},
     "etcd_log_directory": {"type": "path"},
@@ -416,6 +428,10 @@ def observe(params: dict[str, Any]) -> Report:
         "unmanaged_services": installed.unmanaged_services,
         "files": {**installed.files, **_pki_observe.observe_files(digests)},
     }
+    if params["addons"] and "kube-apiserver" in records:
+        # Without this section, the module addons reads them when the API answers.
+        with contextlib.suppress(_host.HostError, _client.KubernetesError):
+            observation["addons"] = _addons_observe.observe(_kubernetes_observe.as_controller(params["objects_server"]))
     if params["etcd_events_directory"]:
         observation["etcd_events"] = _etcd_observe.observe_events(params["etcd_events_directory"])
     if overrides := _overrides.observe(params["services"], records):

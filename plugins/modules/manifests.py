@@ -86,6 +86,11 @@ options:
       - If that module found in this run that they match and are available, the host is not contacted.
       - With O(wait), the record is written once all objects are ready.
     type: str
+  after_changes:
+    description:
+      - Internal. In check mode, whether earlier steps would create kinds or namespaces. An object that needs a missing one is then new, and no error.
+    type: bool
+    default: false
   documents:
     description:
       - All objects from O(objects), O(templates), O(text) and O(files). Set by the action plugin.
@@ -187,6 +192,7 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     "wait_timeout": {"type": "int", "default": 300},
     "field_manager": {"type": "str", "default": "quorate"},
     "record": {"type": "str"},
+    "after_changes": {"type": "bool", "default": False},
     # Some objects can be secret, so none of them is logged.
     "documents": {"type": "json", "no_log": True},
 }
@@ -210,7 +216,7 @@ class Manifests:
         self._defined = _manifests_plan.defined_kinds(self._objects)
         self._live: dict[_manifests_plan.Identity, Mapping[str, Any]] = {}
 
-    def plan_present(self) -> list[_manifests_plan.ObjectStep]:
+    def plan_present(self, *, after_changes: bool = False) -> list[_manifests_plan.ObjectStep]:
         """Plan all objects with a dry run. Collect everything that the API server rejects in one error."""
         steps: list[_manifests_plan.ObjectStep] = []
         rejected: list[str] = []
@@ -218,6 +224,9 @@ class Manifests:
             try:
                 steps.append(self._plan_one(self._located(wanted), _manifests_plan.new_namespaces(steps)))
             except _client.KubernetesError as error:
+                if after_changes and error.status == 404:
+                    steps.append(_manifests_plan.plan_present(wanted, live=None, result=None, manager=self._manager))
+                    continue
                 rejected.append(f"{_manifests_plan.identity(wanted)}: {_object_text.without_secrets(str(error), wanted)}")
         if rejected:
             raise _client.KubernetesError("Nothing was changed, because the API server refuses: " + "; ".join(rejected))
@@ -326,7 +335,8 @@ class Manifests:
             plural, namespaced = self._defined[version, kind]
             return _client.Resource(_client.group_prefix(version), plural, namespaced)
         raise _client.KubernetesError(
-            f"this cluster knows no kind {kind} of {version}. Is the version right, or is a custom resource definition missing?"
+            f"this cluster knows no kind {kind} of {version}. Is the version right, or is a custom resource definition missing?",
+            status=404,
         )
 
     def _path(self, name: _manifests_plan.Identity) -> _client.ApiPath:
@@ -360,7 +370,7 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
         steps = _manifests_plan.plan_without_server(objects, present=present)
         return {**_manifests_plan.report(steps), "msg": f"No API server answers at {parameters['server']} yet: everything is new."}
     client.wait_ready(0 if check_mode else START_SECONDS)
-    steps = manifests.plan_present() if present else manifests.plan_absent()
+    steps = manifests.plan_present(after_changes=check_mode and parameters["after_changes"]) if present else manifests.plan_absent()
     pending = _manifests_plan.Pending()
     seconds, last = _client.wait_part(parameters)
     if not check_mode:

@@ -178,6 +178,7 @@ class Topology(TypedDict):
     images: dict[str, dict[str, str]]  # the reference of each image, by the value of artifacts_images
     further_images: dict[str, dict[str, str]]  # likewise those that only a bundle brings, with their version, by package
     components: list[str]  # all units that the collection can install
+    addons: list[str]  # the enabled add-ons that have a record, which are all but CoreDNS
 
     api: Api
     network: Network

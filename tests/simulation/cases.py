@@ -45,6 +45,12 @@ CASES = {
     "update_of_the_collection": Case(
         "masters=1 remote pool; bert: copy anna; anna: update; anna: upgrade --limit=masters; bert: site", 0, long=True
     ),
+    "add_on_of_a_colleague": Case(
+        f"{LOCAL}; anna: set addon=a,b; anna: site killed=m1:3; bert: site; bert: set addon=b,c; bert: rotate_keys; anna: site; "
+        "anna: set addon=none; anna: site addons_remove=shop",
+        0,
+        long=True,
+    ),
     "disaster_after_a_rotation": Case(f"{ROTATED}; m1: empty; carl: clone anna; carl: restore restore_snapshot=latest", 0),
     "killed_restore_of_a_snapshot_from_before_a_rotation": Case(
         f"{ROTATED}; anna: restore restore_snapshot=first killed=m1:4; carl: copy anna; carl: restore restore_snapshot=first", 0, long=True

@@ -24,6 +24,8 @@ from tests.simulation.view import Outcome, View
 CONVERGING = ("site", "upgrade", "restore", "rotate_ca", "rotate_keys", "remove")
 """After these playbooks, the hosts of the run are as the inventory says."""
 CHANGING_KEYS = ("restore", "rotate_ca", "rotate_keys")
+PRUNING = ("site", "upgrade")
+"""The others warn of objects that have left the inventory, and leave them to these."""
 REMOTE = "the remote"
 NO_SPACE = "No space left on device"
 
@@ -111,6 +113,7 @@ class Oracle:
         self._current: Checkout | None = None
         self._interrupted: Run | None = None
         self._has_asked = False
+        self._known_objects: dict[str, set[str]] = {}
 
     def judge(self, step: Step, outcome: Outcome, before: View, after: View) -> list[Violation]:
         if not step.is_run:
@@ -130,6 +133,7 @@ class Oracle:
             self._exit_code,
             self._resumes,
             self._versions,
+            self._addons,
         )
         found = [Violation(number, text) for number, check in enumerate(checks, start=1) for text in check(run)]
         self._remember(run)
@@ -139,6 +143,8 @@ class Oracle:
     def preview_after(step: Step, outcome: Outcome, before: View, after: View) -> Step | None:
         """The preview that has to be empty now. A run of site without changes is its own preview."""
         if not step.is_run or not Run(step, outcome, before, after).has_converged or (step.verb == "site" and not _changed(outcome)):
+            return None
+        if step.verb not in PRUNING and "addons_remove=" in outcome.output:
             return None
         return Step(
             step.subject, "site", ("--check", *(word for word in step.words if word.startswith(("--limit=", "cluster_lost_hosts="))))
@@ -314,6 +320,18 @@ class Oracle:
         back = {name for name, host in run.before.up.items() if host.is_updated and name in run.after.up and run.after.up[name].files}
         if run.before.ready and run.step.verb not in ("reset", "remove") and (back := back - updated):
             yield f"{', '.join(sorted(back))} has gone back to the former runc"
+
+    def _addons(self, run: Run) -> Iterator[str]:
+        """9. Unless it is told to, a run deletes only objects that its checkout has had. After site, the cluster has those of the inventory."""
+        wanted = run.before.wanted_objects(run.step.subject)
+        (known := self._known_objects.setdefault(run.step.subject, set())).update(wanted)
+        if not run.after.ready or run.step.verb == "restore":
+            return
+        may_go = run.before.objects if run.step.value("addons_remove") else known
+        if gone := run.before.objects - run.after.objects - (may_go - wanted if run.step.verb in PRUNING else set()):
+            yield f"the run has deleted {', '.join(sorted(gone))}"
+        if run.has_converged and run.step.verb in PRUNING and not run.is_limited and run.after.objects != wanted:
+            yield f"the cluster has the objects {sorted(run.after.objects)}, but the inventory has {sorted(wanted)}"
 
 
 def _changed(outcome: Outcome) -> list[str]:

@@ -121,7 +121,14 @@ def _seen(host: Host) -> view.Host:
         [files, *(host.state[part] for part in ("artifacts", "certificates", "components", "data", "files"))], sort_keys=True
     )
     is_updated = host.versions().get("runc", "").endswith(f".{update.PATCH}")
-    return view.Host(files, hashlib.sha256(state.encode()).hexdigest(), not host.api_problem(), tuple(host.tokens()), is_updated)
+    return view.Host(
+        files,
+        hashlib.sha256(state.encode()).hexdigest(),
+        not host.api_problem(),
+        tuple(host.tokens()),
+        is_updated,
+        tuple(host.config_maps(view.ADDON)),
+    )
 
 
 class _Outages:

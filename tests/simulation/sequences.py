@@ -54,7 +54,7 @@ class _Writer:
         self._say(self._one(*PASTS, *[NEW_TOKEN] * self.setup.pool))
         episodes = (self.run, self.edit, self.interrupt, self.lose_host, self.restore, self.damage, self.grow, self.shrink, self.interrupt)
         # The hosts of the lab have the binaries of one version, and the probe knows neither reboots nor spares.
-        played = () if real else (self.upgrade, self.update, self.reboot, self.heal)
+        played = () if real else (self.upgrade, self.update, self.reboot, self.heal, self.addon)
         for _episode in range(self._one(3, 4)):
             self._one(*episodes, self.reset, *played)()
 
@@ -137,6 +137,14 @@ class _Writer:
         if self._one(True, False):
             self._say(f"anna: upgrade{self._one('', ' --limit=masters', f' killed=m1:{self._one(1, 2, 3)}')}")
         self._say(f"{self._who()}: site{self._limit()}")
+
+    def addon(self) -> None:
+        self._say("anna: set addon=a,b")
+        self._maybe_killed("anna", "site", "m1")
+        who = self._who()
+        self._say(f"{who}: set addon={self._one('none', 'a', 'b,c')}")
+        self._say(f"{who}: {self._one(self._command(), 'site', f'site addons_remove=shop killed=m1:{self._one(1, 2)}')}")
+        self._say(f"anna: site{self._one('', ' addons_remove=shop')}")
 
     def reboot(self) -> None:
         who, host = self._who(), self._one(*self._masters, "w1")

@@ -18,6 +18,8 @@ BUNDLES = (
 BALANCER = "/etc/kubernetes/load-balancer/haproxy.cfg"
 RECORDS = "/var/lib/quorate/records.json"
 PATHS = (ENCRYPTION, AUTHORIZATION, SIGNING_KEY, PUBLIC_KEYS, *BUNDLES, BALANCER, RECORDS)
+ADDON = "shop"
+"""An add-on, and its namespace."""
 INVENTORY = "hosts.json"
 UPDATED = ".updated"
 """A checkout with this file uses the collection with the newer defaults."""
@@ -36,6 +38,7 @@ class Host:
         is_ready: whether its API server is ready.
         tokens: the tokens of pools that its API server accepts.
         is_updated: whether it has the runc of the newer collection.
+        objects: the ConfigMaps of ADDON that its API server has. Only played hosts show them.
     """
 
     files: Mapping[str, str]
@@ -43,6 +46,7 @@ class Host:
     is_ready: bool = False
     tokens: tuple[str, ...] = ()
     is_updated: bool = False
+    objects: tuple[str, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -60,6 +64,14 @@ class View:
     @property
     def ready(self) -> set[str]:
         return {name for name, host in self.up.items() if host.is_ready}
+
+    @property
+    def objects(self) -> set[str]:
+        return {name for host in self.up.values() for name in host.objects}
+
+    def wanted_objects(self, checkout: str) -> set[str]:
+        addon = self.inventory(checkout).get("all", {}).get("vars", {}).get("addons_extra", {}).get(ADDON, {})
+        return {one["metadata"]["name"] for one in addon.get("objects", ()) if one["kind"] == "ConfigMap"}
 
     def inventory(self, checkout: str) -> dict:
         return json.loads(self.checkouts[checkout][INVENTORY])

@@ -16,6 +16,7 @@ from tests.simulation.view import Outcome, View
 
 POOL = {"network": "10.0.1.0/24", "maximum": 5}
 SETTINGS: dict[str, Callable[[str], dict]] = {
+    "addon": lambda names: {"addons_extra": {} if names == "none" else {view.ADDON: {"objects": _objects(names.split(","))}}},
     "api_flag": lambda number: {"masters_api_server_flags": {"event-ttl": f"{number}h"}},
     "etcd_flag": lambda number: {"etcd_flags": {"snapshot-count": 10000 + int(number)}},
     "events": lambda store: {"cluster_events_store": store},
@@ -146,6 +147,11 @@ class World(abc.ABC):
         }
         words = [paths.get(word, word) for word in (*step.command[1:], *GIVEN.get(step.verb, ()))]
         return [word if word.startswith("-") else f"--extra-vars={word}" for word in words]
+
+
+def _objects(names: list[str]) -> list[dict]:
+    namespace = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": view.ADDON}}
+    return [namespace, *({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name, "namespace": view.ADDON}} for name in names)]
 
 
 def _files(folder: Path) -> view.Files:

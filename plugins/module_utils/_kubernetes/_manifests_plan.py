@@ -58,6 +58,11 @@ class Identity:
     namespace: str
     name: str
 
+    @property
+    def key(self) -> tuple[str, str, str, str]:
+        """The same for all versions of its API."""
+        return self.api_version.rpartition("/")[0], self.kind, self.namespace or "default", self.name
+
     def __str__(self) -> str:
         return f"{self.kind} {self.namespace}/{self.name}" if self.namespace else f"{self.kind} {self.name}"
 
@@ -128,7 +133,7 @@ def without_origin(thing: Mapping[str, Any]) -> Mapping[str, Any]:
 
 def in_order(objects: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
     """Sort objects so that each comes after those that it needs. Otherwise the given order is kept."""
-    return sorted(objects, key=lambda thing: _rank(str(thing["kind"])))
+    return sorted(objects, key=lambda thing: rank(str(thing["kind"])))
 
 
 def plan_present(
@@ -230,7 +235,7 @@ def new_namespaces(steps: Sequence[ObjectStep]) -> set[str]:
     return {step.identity.name for step in steps if step.identity.kind == "Namespace" and step.action == CREATE}
 
 
-def _rank(kind: str) -> int:
+def rank(kind: str) -> int:
     if kind in _FIRST:
         return _FIRST.index(kind)
     return len(_FIRST) + (1 + _LAST.index(kind) if kind in _LAST else 0)

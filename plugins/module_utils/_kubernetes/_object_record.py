@@ -57,7 +57,8 @@ def exists() -> bool:
 def _is_unchanged(entry: Mapping[str, Any], client: _client.Client) -> bool:
     for collection, name, digest in entry["objects"]:
         # List the collection instead of a get: the user of this client may list all objects, but get only a few.
-        found = client.collection(_client.ApiPath.parse(collection), query=_client.with_field("metadata.name", name))
+        # The collection is gone if somebody has deleted its CustomResourceDefinition.
+        found = (client.get(_client.ApiPath.parse(collection), query=_client.with_field("metadata.name", name)) or {}).get("items") or []
         if len(found) != 1 or fingerprint(found[0], manager=entry["manager"]) != digest or _readiness.is_unavailable(found[0]):
             return False
     return True

@@ -50,7 +50,7 @@ def objects(server: str | None) -> dict[str, str | None] | None:
     if not server or not _object_record.exists() or not os.path.exists(CONTROLLER_CERTIFICATE):
         return None
     try:
-        return _object_record.observe(_as_controller(server))
+        return _object_record.observe(as_controller(server))
     except (_host.HostError, _client.KubernetesError):
         return None
 
@@ -58,7 +58,7 @@ def objects(server: str | None) -> dict[str, str | None] | None:
 def policies(server: str) -> list[str] | None:
     """All NetworkPolicies, as NAMESPACE/NAME. None if no API server responds."""
     try:
-        found = _as_controller(server).collection(POLICIES.path())
+        found = as_controller(server).collection(POLICIES.path())
     except (_host.HostError, _client.KubernetesError):
         return None
     return [f"{one['metadata']['namespace']}/{one['metadata']['name']}" for one in found]
@@ -67,13 +67,13 @@ def policies(server: str) -> list[str] | None:
 def node_addresses(server: str, *, selector: str, timeout: float = _http.ANSWER_SECONDS) -> dict[str, str] | None:
     """The first internal address of each Node that a label selector matches. None if no API server responds."""
     try:
-        found = _as_controller(server, timeout=timeout).collection(_client.NODES.path(), query={"labelSelector": selector})
+        found = as_controller(server, timeout=timeout).collection(_client.NODES.path(), query={"labelSelector": selector})
     except (_host.HostError, _client.KubernetesError):
         return None
     addresses = {one["metadata"]["name"]: one.get("status", {}).get("addresses") or () for one in found}
     return {name: next((one["address"] for one in own if one["type"] == "InternalIP"), "") for name, own in addresses.items()}
 
 
-def _as_controller(server: str, *, timeout: float = _http.ANSWER_SECONDS) -> _client.Client:
+def as_controller(server: str, *, timeout: float = _http.ANSWER_SECONDS) -> _client.Client:
     context = _http.tls_context(ca=KUBERNETES_CA, certificate=CONTROLLER_CERTIFICATE, key=CONTROLLER_KEY)
     return _client.Client(server, context=context, timeout=timeout, patience=0)

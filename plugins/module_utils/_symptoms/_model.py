@@ -17,8 +17,21 @@ Thing = Mapping[str, Any]
 
 CONDITIONS, TAINTS, LEADERS, AGGREGATED_APIS = "conditions", "taints", "leaders", "aggregated_apis"
 WEBHOOKS, POD_CREATION, CONTROLLERS, SCHEDULING = "webhooks", "pod_creation", "controllers", "scheduling"
-SANDBOXES, TERMINATING, DNS = "sandboxes", "terminating", "dns"
-QUESTIONS = (CONDITIONS, TAINTS, LEADERS, AGGREGATED_APIS, WEBHOOKS, POD_CREATION, CONTROLLERS, SCHEDULING, SANDBOXES, TERMINATING, DNS)
+SANDBOXES, TERMINATING, DNS, ADDONS = "sandboxes", "terminating", "dns", "addons"
+QUESTIONS = (
+    CONDITIONS,
+    TAINTS,
+    LEADERS,
+    AGGREGATED_APIS,
+    WEBHOOKS,
+    POD_CREATION,
+    CONTROLLERS,
+    SCHEDULING,
+    SANDBOXES,
+    TERMINATING,
+    DNS,
+    ADDONS,
+)
 
 CLOUD_CONTROLLER = "cloud-controller-manager"
 

@@ -13,6 +13,7 @@ from typing import Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import (
+    _addons,
     _cluster_dns,
     _control_plane,
     _model,
@@ -58,6 +59,7 @@ QUESTIONS = {
     _model.SANDBOXES: Question(_workloads.sandboxes),
     _model.TERMINATING: Question(_terminating.terminating),
     _model.DNS: Question(_cluster_dns.dns, _subject),
+    _model.ADDONS: Question(_addons.addons, _subject),
 }
 
 

@@ -11,9 +11,13 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible.errors import AnsibleError
+
 from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _redaction
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _model as _charts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addon_table, _text_values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _inventory_check, _reader
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 
 PUBLIC_KEYS = frozenset(
     {
@@ -45,12 +49,22 @@ class Variables:
         self._read: list[_reader.Given] = []
 
     def secrets(self, name: str, value: Any, *, is_secret: bool) -> Iterator[str]:
+        if name == _addon_table.EXTRA and isinstance(value, Mapping):
+            return (secret for row in value.values() if isinstance(row, Mapping) for secret in self._of_addon(row))
         if value and name in TEXTS | FILES:
             text, files = ("", _text_values.as_list(value)) if name in FILES else (str(value), [])
             given = _reader.Given(text=text, files=files, directory=self._directory)
             value = [] if given in self._read else _reader.read(given, loader=self._loader).objects
             self._read.append(given)
         return of_value(value, is_secret=is_secret)
+
+    def _of_addon(self, row: Mapping[str, Any]) -> Iterator[str]:
+        """Any value of a chart may be a secret. Names of charts and namespaces are none, and the logs would be useless without them."""
+        for key, value in row.items():
+            yield from self.secrets(f"addons_{key}", value, is_secret=key in ("password", "values"))
+        for name in _text_values.as_list(row.get("values_files")):
+            with contextlib.suppress(AnsibleError):
+                yield from of_value(plain(self._loader.load_from_file(_charts.path_of(str(name), self._directory))), is_secret=True)
 
 
 def of_value(value: Any, *, is_secret: bool) -> Iterator[str]:

@@ -30,6 +30,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topolo
     Topology,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _addon_table,
     _cluster_checks,
     _expulsion,
     _further_images,
@@ -128,6 +129,7 @@ def topology(
         },
         further_images=_further_images.packages(_further_images.references(inventory)),
         components=[component.name for component in _component_table.components()],
+        addons=_addon_table.recorded(inventory),
         cipher_suites=list(CIPHER_SUITES),
         flannel_store=network["store"],
         fixed_settings={

@@ -35,7 +35,7 @@ def _given(inventory: Inventory, directory: str) -> Iterator[_reader.Given]:
     for names in SETS:
         for master in inventory.masters:
             objects, text, files = (inventory.of(master, name, None) for name in dataclasses.astuple(names))
-            given = _reader.Given(objects=objects or (), text=text or "", files=files or (), directory=directory, names=names)
+            given = _reader.Given.of(objects, text, files, directory=directory, names=names)
             if (objects or text or files) and given not in seen:
                 seen.append(given)
                 yield given

@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import SHOWN_PROBLEMS, Problem
 
 MIB = 2**20
 
@@ -64,6 +64,11 @@ class Reading:
     objects: list[Manifest] = dataclasses.field(default_factory=list, repr=False)
     problems: list[Problem] = dataclasses.field(default_factory=list)
     warnings: list[str] = dataclasses.field(default_factory=list)
+
+    def refusal(self) -> str:
+        lines = [f"{problem.what}. {problem.remedy}." for problem in self.problems[:SHOWN_PROBLEMS]]
+        more = [f"And {len(self.problems) - len(lines)} more."] if len(self.problems) > len(lines) else []
+        return "\n".join(["No object was changed, because the manifests cannot be used:", *lines, *more])
 
     def refuse(self, place: str, what: str, remedy: str) -> None:
         self.problems.append(Problem(what=f"{place}: {what}", remedy=remedy))

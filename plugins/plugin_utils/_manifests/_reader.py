@@ -13,6 +13,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _checks, _documents, _files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import (
     Document,
@@ -54,6 +55,12 @@ class Given:
     files: Sequence[str] = ()
     directory: str = "."
     names: Names = Names()
+
+    @classmethod
+    def of(cls, objects: Any, text: Any, files: Any, *, directory: str, names: Names) -> Given:
+        """From variables, which may be empty, or have text for a list."""
+        paths = [*map(str, _text_values.as_list(files))]
+        return cls(objects=_text_values.as_list(objects), text=str(text or ""), files=paths, directory=directory, names=names)
 
 
 def read(given: Given, *, loader: Any = None) -> Reading:
@@ -132,7 +139,7 @@ def _drop_repeated(reading: Reading) -> None:
     kept: dict[tuple[str, ...], Manifest] = {}
     for thing in reading.objects:
         name = _manifests_plan.identity(thing)
-        key = name.api_version.rpartition("/")[0], name.kind, name.namespace or "default", name.name
+        key = name.key
         if key in kept and kept[key] != thing:
             reading.warnings.append(f"{name} of {thing.place} replaces the one of {kept[key].place}, which differs.")
         kept[key] = thing

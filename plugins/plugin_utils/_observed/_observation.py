@@ -43,6 +43,12 @@ def of_cluster(topology: Topology, hostvars: Mapping[str, Any]) -> dict[str, Obs
     return {name: one for name, one in of_hosts(topology["hosts"], hostvars, run=topology["run"]).items() if one}
 
 
+def of_masters(task_vars: Mapping[str, Any]) -> list[Observation]:
+    """For what is in the API. Workers are not trusted: a compromised one could claim that RBAC objects exist."""
+    masters = [name for name, host in _cluster_topology.hosts_of(task_vars).items() if "master" in host["kinds"]]
+    return list(of_hosts(masters, task_vars.get("hostvars") or {}, run=run_of(task_vars)).values())
+
+
 def registered(hostvars: Mapping[str, Any], names: Iterable[str], variable: str, *, key: str) -> Mapping[str, Any]:
     """The registered result of a query that only one of the hosts made. Empty if there is none. Results without the key are of skipped tasks."""
     results = (hostvars[name].get(variable) or {} for name in names)

@@ -49,7 +49,7 @@ def for_changes(topology: Topology, name: str, setting: Setting) -> dict[str, An
     logs = setting("etcd_log_directory") or f"{_data_directory(setting)}/member"
     return {
         **_node_and_member(topology, name, setting),
-        **({"objects_server": f"https://127.0.0.1:{topology['api']['port']}"} if "master" in host["kinds"] else {}),
+        **({"objects_server": f"https://127.0.0.1:{topology['api']['port']}", "addons": True} if "master" in host["kinds"] else {}),
         "commands": list(
             dict.fromkeys([*COMMANDS, *(VIRTUAL_ADDRESS if "virtual_address" in host["kinds"] else ()), *(setting("node_packages") or ())])
         ),

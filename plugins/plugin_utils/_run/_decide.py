@@ -118,6 +118,8 @@ def survey(topology: Topology, observations: Mapping[str, Observation], *, conne
         without_network=[name for name, one in ready.items() if _readiness.NO_NETWORK in (one.get("message") or "")],
         # A run without masters adds workers to a cluster that works.
         has_network=not is_own or not masters or any(one.get("status") == "True" for one in ready.values()),
+        has_addons=bool(topology.get("addons"))
+        or any("addons" in observations[name] and observations[name]["addons"]["records"] for name in masters),
         hosts=list(observations),
         to_compare=list(observations),
         nodes=list(dict.fromkeys([*masters, *nodes])),

@@ -26,6 +26,7 @@ class Playbook:
     drains: bool = False  # whether upgrade_drain decides about drains, and not workers_drain
     leaves_out: bool = False  # whether it goes on without a few workers that fail
     renews_pods: bool = False  # whether it replaces outdated pods, on the nodes that it may drain
+    prunes: bool = False  # whether it deletes what has left the add-ons of the inventory
     upgrades: bool = False  # whether packages that the inventory does not name get newer defaults
     keeps_etcd: bool = False  # whether the members of etcd stay as they are
     replaces_etcd: bool = False  # whether it replaces their data
@@ -81,6 +82,7 @@ class Survey:
     with_events: Hosts = ()  # their member of the etcd for Events is compared
     running_events: Hosts = ()  # their member of it answers through the quorum
     former_events: Hosts = ()  # run the etcd for Events, which the cluster no longer has
+    has_addons: bool = False  # whether the inventory or the cluster has an add-on with a record
     reboot_interrupted: Hosts = ()
     pool_master: Hosts = ()  # one master, if the cluster has pools and all masters were observed
     former_pools: Sequence[str] = ()  # masters have them, but the inventory does not

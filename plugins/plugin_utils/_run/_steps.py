@@ -44,7 +44,6 @@ class Step:
     once: str = ""
     needs: str = ""
     unless: str = ""
-    settings: Sequence[str] = ()
     instance: str = "objects"
     compares: bool | str = False
     registers: str = ""

@@ -129,7 +129,10 @@ CHECKS = (
     ),
     Check("scheduling", "Does the scheduler work, and find room for pods?", _workloads.scheduling, "Add nodes, or restart the scheduler."),
     Check(
-        "addons", "Are the Deployments and DaemonSets of `kube-system` ready?", _workloads.addons, "Describe the workload, or run `site`."
+        "addons",
+        "Are the add-ons, the Helm releases of the inventory and the workloads of `kube-system` ready?",
+        _workloads.addons,
+        "Describe the workload, or run `site`.",
     ),
     Check("dns", "Does each CoreDNS pod answer, and know the newest Service?", _workloads.dns, "Read its log, and restart it."),
     Check(

@@ -54,7 +54,7 @@ def categories(facts: Facts, found: Iterable[Finding]) -> dict[str, str]:
         states[API] = UNKNOWN
     if not facts.api.complete:
         states.update(dict.fromkeys((NODES, DNS, ADDONS, ADMISSION, WORKLOADS), UNKNOWN))
-    elif all(category_of(addon.name) == DNS for addon in facts.api.addons):
+    elif not facts.topology.get("addons") and all(category_of(addon.name) == DNS for addon in facts.api.addons):
         del states[ADDONS]
     states.update({category: UNKNOWN for category, _what in _symptoms.unchecked(facts)})
     if not facts.topology["api"]["balanced"]:

@@ -12,6 +12,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms impor
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
+    ADDONS,
     ADMISSION,
     API,
     BROKEN,
@@ -34,6 +35,7 @@ QUESTIONS = {
     _symptoms_model.SANDBOXES: (WORKLOADS, "sandboxes"),
     _symptoms_model.TERMINATING: (WORKLOADS, "objects in Terminating"),
     _symptoms_model.DNS: (DNS, "DNS"),
+    _symptoms_model.ADDONS: (ADDONS, "add-ons and charts"),
 }
 """The category of each question to the cluster, and what it is about."""
 

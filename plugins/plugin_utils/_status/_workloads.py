@@ -34,6 +34,11 @@ def addons(facts: Facts) -> Iterator[Finding]:
             yield Finding(BROKEN, category_of(addon.name), f"{addon.name} is not ready: {addon.reason}", command)
     if facts.settings.coredns and facts.api.complete and not any(category_of(addon.name) == DNS for addon in facts.api.addons):
         yield Finding(BROKEN, DNS, "there is no Deployment coredns", playbook(facts, "site"))
+    reported = {(addon.kind.lower(), "kube-system", addon.name) for addon in facts.api.addons if addon.reason}
+    for one in _symptoms.of(facts, _symptoms_model.ADDONS):
+        if (one.kind, one.namespace, one.name) not in reported:
+            command = _symptoms.kubectl(one) if one.kind else playbook(facts, "site")
+            yield Finding(_symptoms.state_of(one), ADDONS, f"{one.subject} is not ready: {one.cause}", command)
 
 
 def category_of(addon: str) -> str:

@@ -1,6 +1,4 @@
 ---
-- name: Apply the objects of the inventory
-  ansible.builtin.import_tasks: objects.yml
-
 - name: Apply the add-ons
-  ansible.builtin.import_tasks: install.yml
+  quorate.kubernetes.addons:
+    wait: "{{ not cluster_topology.network.is_own or __addons_expects_network }}"

@@ -21,13 +21,6 @@ __addons_goes_on: >-
   {{ __addons_ready.not_ready | default({}) | length > 0 and __addons_late is subset(lookup('quorate.kubernetes.plan', 'cluster.only_workers'))
   and (__addons_late + groups.get('workers_left_out', [])) | length <= lookup('quorate.kubernetes.plan', 'cluster.may_leave_out') | int }}
 
-# The templates of all enabled add-ons.
-__addons_templates: "{{ __addons_all | selectattr('enabled') | map(attribute='template') | list }}"
-__addons_all:
-  - {template: "{{ addons_coredns_template }}", enabled: "{{ addons_coredns | bool }}"}
-  - {template: "{{ addons_metrics_server_template }}", enabled: "{{ addons_metrics_server | bool }}"}
-  - {template: "{{ addons_headlamp_template }}", enabled: "{{ addons_headlamp | bool }}"}
-
 # Whether pods can run by the end of this run. They cannot if the user installs a CNI afterwards.
 __addons_expects_network: >-
   {{ lookup('quorate.kubernetes.plan', 'survey.has_network') or addons_network_files | quorate.kubernetes.as_list | length > 0

@@ -25,6 +25,7 @@ ETCD_BALANCER = "/etc/kubernetes/etcd-load-balancer/haproxy.cfg"
 CONDITIONS = {"NetworkUnavailable": "False", "MemoryPressure": "False", "DiskPressure": "False", "PIDPressure": "False", "Ready": "True"}
 CHAIN = "/etc/kubernetes/pki/ca-chain.crt"
 SECRETS, CONFIG_MAPS, RECORDS = "/registry/secrets/", "/registry/configmaps/", "/played/records/"
+ADDONS, DEPLOYMENTS = "/played/addons/", "/played/deployments/"
 TOKEN = "bootstrap.kubernetes.io/token"
 
 Keys = tuple[_encryption.Key | None, ...]
@@ -51,6 +52,8 @@ def _stored(thing: dict) -> dict[str, bytes]:
     if thing.get("type") == TOKEN:
         data = {key: base64.b64decode(value).decode() for key, value in thing["data"].items()}
         return {SECRETS + name: snapshots.stored_object(data, kind=TOKEN)}
+    if thing["kind"] == "Deployment":
+        return {DEPLOYMENTS + name: b"{}"}
     return {CONFIG_MAPS + name: snapshots.stored_object(thing.get("data") or {})} if thing["kind"] == "ConfigMap" else {}
 
 
@@ -157,6 +160,29 @@ class Server(Member):
             return None
         store = self._storage()
         return {record: digest if _applied(store, record) == digest else None for record, digest in self.state["objects"].items()}
+
+    def config_maps(self, namespace: str) -> list[str]:
+        return [] if self.api_problem() else sorted(self._below(f"{CONFIG_MAPS}{namespace}/"))
+
+    def _below(self, prefix: str) -> dict[str, bytes]:
+        return {path.removeprefix(prefix): value for path, value in self._storage().values.items() if path.startswith(prefix)}
+
+    def _observe_addons(self) -> dict:
+        records = {name: text.decode() for name, text in self._below(ADDONS).items()}
+        return {"records": records, "unhealthy": {}, "deployments": [*self._below(f"{DEPLOYMENTS}kube-system/")]}
+
+    def addon_records(self, given):
+        if given.get(CHECK) and not self._ready_server(given["server"]):
+            return {"objects": [], "waiting": []}
+        server = self._server(given)
+        store, delete, records = server._storage(), given.get("delete", ()), given.get("records", {})
+        if (delete or records) and not given.get(CHECK):
+            for path in [*(path for one in delete for path in _stored({**one, "metadata": one})), *(ADDONS + name for name in records)]:
+                store.values.pop(path, None)
+            store.values.update({ADDONS + name: text.encode() for name, text in records.items() if text})
+            store.save()
+        objects = [{**one, "action": "deleted"} for one in delete]
+        return {"changed": bool(delete or records), "objects": objects, "waiting": [], "observation": {"addons": server._observe_addons()}}
 
     def manifests(self, given):
         result = {"changed": True, "objects": [], "waiting": []}

@@ -69,6 +69,8 @@ class Host(Server):
         }
         if "kubelet" in state["components"]:
             observation["outdated_pods"] = state.get("outdated_pods", {})
+        if given.get("addons") and not self.api_problem():
+            observation["addons"] = self._observe_addons()
         if asked := given.get("network"):
             abilities = {name: state.get("lacks", {}).get(name, "") for name in asked.get("abilities", ())}
             observation["network"] = {"abilities": abilities, "policies": state.get("policies", [])}

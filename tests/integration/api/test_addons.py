@@ -19,6 +19,8 @@ from . import harness
 COREDNS = f"registry.k8s.io/coredns/coredns:v1.15.0@sha256:{'0' * 64}"
 TOPOLOGY: dict[str, Any] = {
     "domain": "cluster.local",
+    "addons": [],
+    "is_new": False,
     "flannel_store": "kubernetes",
     "has_cloud_provider": False,
     "network": NETWORK,

@@ -64,22 +64,6 @@ def pod_of(things: Mapping[str, list[dict[str, Any]]]) -> tuple[dict[str, Any], 
 
 
 @pytest.mark.parametrize(
-    ("settings", "expected"),
-    [
-        pytest.param({}, ["coredns.yml.j2"], id="default"),
-        pytest.param({"addons_metrics_server": True}, ["coredns.yml.j2", "metrics-server.yml.j2"], id="metrics-server"),
-        pytest.param({"addons_coredns": False, "addons_headlamp": "yes"}, ["headlamp.yml.j2"], id="only Headlamp"),
-        pytest.param(
-            {"addons_headlamp": True, "addons_headlamp_template": "/mine.j2"}, ["coredns.yml.j2", "/mine.j2"], id="other template"
-        ),
-        pytest.param({"addons_coredns": False}, [], id="none"),
-    ],
-)
-def test_enabled_add_ons_are_applied(settings: dict[str, Any], expected: list[str]) -> None:
-    assert templar(**settings).template(load("addons/vars/main.yml")["__addons_templates"]) == expected
-
-
-@pytest.mark.parametrize(
     ("masters", "settings", "replicas"),
     [
         pytest.param(1, {}, 1, id="one master"),

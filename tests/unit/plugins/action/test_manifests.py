@@ -10,6 +10,7 @@ from ansible.template import trust_as_template
 from ansible_collections.quorate.kubernetes.plugins.action import manifests
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _object_record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 
 
 def namespace(name: str) -> str:
@@ -60,7 +61,7 @@ def test_only_observations_of_masters_are_used(kinds: list[str], *, trusted: boo
     observation = {"run": "1", "objects": {"access": "digest"}}
     topology = {"run": "1", "hosts": {"a": {"kinds": kinds}}}
     assert (
-        manifests.observed({"cluster_topology": topology, "hostvars": {"a": {"ansible_facts": {"host_observation": observation}}}})
+        _observation.of_masters({"cluster_topology": topology, "hostvars": {"a": {"ansible_facts": {"host_observation": observation}}}})
         == [observation] * trusted
     )
 

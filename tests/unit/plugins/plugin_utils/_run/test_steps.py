@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 import dataclasses
-import re
 from pathlib import Path
 
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _host_plans, _model, _run_plan, _steps
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 ROLES = Path(__file__).resolve().parents[5] / "roles"
 STEPS = [step for steps in _steps.table().values() for step in steps]
@@ -35,31 +33,6 @@ def test_step_names_tasks_and_fields_that_exist(step):
     assert sum(map(bool, (step.hosts, step.each, step.once))) == 1
     assert _steps.hosts_of(step, view(cluster=_model.Cluster(), survey=_model.Survey())) == []
     assert set(step.plans) <= {field.name for field in dataclasses.fields(HostPlan)}
-
-
-def settings_in(value):
-    """The settings that an expression reads, also through internal variables."""
-    internal = {name: one for role in ROLES.iterdir() for name, one in _expressions.of_role(role.name).items() if name.startswith("__")}
-    words = set(re.findall(r"\w+", str(value)))
-    return {
-        *words.intersection(_expressions.role_defaults()),
-        *(one for name in words & set(internal) for one in settings_in(internal[name])),
-    }
-
-
-@pytest.mark.parametrize("step", [step for step in STEPS if step.settings], ids=lambda step: step.name)
-def test_step_that_is_skipped_without_its_settings_has_no_other_source_of_objects(step):
-    """Otherwise a run would leave these objects out without a word."""
-    how_to_apply = {"server", "pki_directory", "pki_passphrase", "record", "relative_to", "wait", "wait_timeout"}
-    read = set()
-    for task in _expressions.tasks(f"{step.role}/tasks/{step.tasks}.yml"):
-        assert set(task) == {"name", "quorate.kubernetes.manifests"}, "This test cannot tell what such a task does without settings."
-        for option in task["quorate.kubernetes.manifests"].keys() - how_to_apply:
-            found = settings_in(task["quorate.kubernetes.manifests"][option])
-            assert found, f"{option} applies something without a setting."
-            read |= found
-    assert set(step.settings) == read
-    assert [name for name in read if _expressions.role_defaults()[name]] == [], "These have defaults that apply something."
 
 
 @pytest.mark.parametrize("step", _steps.comparisons(), ids=lambda step: step.name)

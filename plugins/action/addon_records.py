@@ -1,0 +1,28 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action plugin of the module addon_records. It notes what is deleted."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+
+
+class ActionModule(_api.ApiAction):
+    """Send a client certificate to the host."""
+
+    ERRORS = (_authority.AuthorityError,)
+
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        arguments = {**self.public_arguments(), "identity": self.identity(task_vars)}
+        result = self.poll(
+            arguments, task_vars=task_vars, timeout=float(arguments.get("wait_timeout", 300)), merge=_api.first_with_last_wait
+        )
+        for one in arguments.get("delete") or ():
+            if {**one, "action": "deleted"} in (result.get("objects") or ()):
+                self.notes.add(kind="object", name=str(_model.identity_of(one)), action="delete", host=_journal.CLUSTER)
+        return result

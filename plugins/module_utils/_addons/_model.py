@@ -1,0 +1,76 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the record of an add-on. It is a ConfigMap, so a restore returns it together with the objects that it lists."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+from typing import Any, Optional
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import Identity
+
+NAMESPACE, PREFIX, LABEL, KEY = "kube-system", "quorate-addon-", "quorate.io/addon", "record.json"
+MANAGER = "quorate"
+
+KEPT = ("CustomResourceDefinition", "Namespace", "PersistentVolume", "PersistentVolumeClaim")
+"""Deleting one of these kinds would delete data."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Sign:
+    """An object that shows the health of an add-on. Without a condition, it has to be ready by the rule for its kind."""
+
+    identity: Identity
+    condition: str = ""
+
+
+@dataclasses.dataclass(frozen=True)
+class Record:
+    """What a cluster has of an add-on.
+
+    Attributes:
+        objects: those that may have been applied, without the kinds that are kept.
+        releases: those of Helm that may have been installed, as NAMESPACE/NAME. There are several only until a former one is uninstalled.
+        health: the signs of its health, besides its workloads.
+        needs: the add-ons that are removed after it.
+        prune: whether its objects and releases are deleted when it leaves.
+        origin: the checkout that had all of this in its inventory, as MACHINE:DIRECTORY. Empty if none is known.
+    """
+
+    objects: tuple[Identity, ...] = ()
+    releases: tuple[str, ...] = ()
+    health: tuple[Sign, ...] = ()
+    needs: tuple[str, ...] = ()
+    prune: bool = True
+    origin: str = dataclasses.field(default="", compare=False)
+
+
+def text_of(record: Record) -> str:
+    return json.dumps(dataclasses.asdict(record), sort_keys=True)
+
+
+def parse(text: str) -> Optional[Record]:
+    """None if the text is damaged. Keys of later versions are ignored."""
+    try:
+        data = json.loads(text)
+        return Record(
+            objects=tuple(map(identity_of, data["objects"])),
+            releases=tuple(map(str, data["releases"])),
+            health=tuple(Sign(identity_of(one["identity"]), str(one["condition"])) for one in data["health"]),
+            needs=tuple(map(str, data["needs"])),
+            prune=data["prune"] is True,
+            origin=str(data["origin"]),
+        )
+    except (KeyError, TypeError, ValueError, RecursionError):
+        return None
+
+
+def identity_of(data: Any) -> Identity:
+    return Identity(*(str(data[field.name]) for field in dataclasses.fields(Identity)))
+
+
+def config_map(name: str, text: str) -> dict[str, Any]:
+    metadata = {"name": PREFIX + name, "namespace": NAMESPACE, "labels": {LABEL: name}}
+    return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": {KEY: text}}

@@ -1,0 +1,175 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: addon_records
+short_description: Delete what add-ons no longer have, write their records, and wait for their health
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - The part of M(quorate.kubernetes.addons) that runs on a master. It works in the order of its short description, so an interrupted deletion keeps its record.
+  - It deletes only objects that the collection has applied, and never a volume, a claim, a namespace or a CustomResourceDefinition.
+extends_documentation_fragment:
+  - quorate.kubernetes._attributes
+  - quorate.kubernetes._attributes.action
+  - quorate.kubernetes._api
+  - quorate.kubernetes._internal
+options:
+  delete:
+    description:
+      - The objects to delete, each with C(api_version), C(kind), C(namespace) and C(name).
+      - Each is gone before the next one is deleted, because its finalizer may need a controller among them.
+    type: list
+    elements: dict
+    default: []
+  spare:
+    description: Wanted objects that differ from one in O(delete) only by the namespace. It is the same object if the kind has no namespaces.
+    type: list
+    elements: dict
+    default: []
+  records:
+    description: The text of records, by add-on. An empty one is deleted.
+    type: dict
+    default: {}
+  healthy:
+    description: The add-on for whose signs of health to wait.
+    type: str
+  wait_timeout:
+    description: Seconds to wait.
+    type: int
+    default: 300
+"""
+
+EXAMPLES = r"""
+- name: Read the records
+  quorate.kubernetes.addon_records:
+"""
+
+RETURN = r"""
+objects:
+  description: The deleted objects, as M(quorate.kubernetes.manifests) returns them.
+  returned: success
+  type: list
+  elements: dict
+observation:
+  description: The section C(addons) of the fact C(host_observation).
+  returned: if an API server responds
+  type: dict
+waiting:
+  description: What was not deleted or not healthy when the time was over, and why.
+  returned: success or when waiting failed
+  type: list
+  elements: str
+"""
+
+import dataclasses
+import time
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model, _observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan, _readiness
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import Identity, ObjectStep
+
+ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
+    **_client.API_OPTIONS,
+    "delete": {"type": "list", "elements": "dict", "default": []},
+    "spare": {"type": "list", "elements": "dict", "default": []},
+    "records": {"type": "dict", "default": {}},
+    "healthy": {"type": "str"},
+    "wait_timeout": {"type": "int", "default": 300},
+}
+
+START_SECONDS = 60.0
+POLL_SECONDS = 0.25
+
+Deletion = tuple[_client.ApiPath, str, ObjectStep]
+"""Path and UID of an object, and its step."""
+
+
+class Records:
+    """The add-ons of a cluster. The methods that change it return what they still wait for at C(end)."""
+
+    def __init__(self, client: _client.Client, *, end: float) -> None:
+        self._client, self._end = client, end
+
+    def plan(self, names: Iterable[Identity], *, spare: Iterable[Identity]) -> Iterator[Deletion]:
+        spared = {dataclasses.replace(one, namespace="").key for one in spare}
+        for name in sorted(names, key=lambda one: -_manifests_plan.rank(one.kind)):
+            resource = None if name.kind in _model.KEPT else self._resource(name)
+            if resource and (resource.namespaced or dataclasses.replace(name, namespace="").key not in spared):
+                path = resource.path(name=name.name, namespace=name.namespace or "default")
+                if (live := self._client.get(path)) and _manifests_plan.owned_fields(live, _model.MANAGER):
+                    yield path, live["metadata"]["uid"], _manifests_plan.plan_absent(name, live=live)
+
+    def delete(self, deletions: Sequence[Deletion]) -> list[str]:
+        for path, uid, step in deletions:
+            self._client.delete(path, uid=uid)
+            while (live := self._client.get(path)) and live["metadata"]["uid"] == uid:
+                if not self._pause():
+                    return [f"{step.identity}: {_readiness.deletion_status(live).reason}"]
+        return []
+
+    def write(self, texts: Mapping[str, str]) -> None:
+        for name, text in texts.items():
+            path = _client.CONFIG_MAPS.path(name=_model.PREFIX + name, namespace=_model.NAMESPACE)
+            if text:
+                self._client.apply(path, _model.config_map(name, text), manager=_model.MANAGER)
+            else:
+                self._client.delete(path)
+
+    def await_health(self, text: str) -> list[str]:
+        signs = (_model.parse(text) or _model.Record()).health
+        while (problems := _observe.problems(self._client, signs)) and self._pause():
+            pass
+        return problems
+
+    def _resource(self, name: Identity) -> _client.Resource | None:
+        """The recorded version of its API may no longer be served."""
+        found, group = self._client.resource(name.api_version, name.kind), name.key[0]
+        if found or not group:
+            return found
+        versions = (self._client.get(_client.ApiPath("apis", group)) or {}).get("versions") or []
+        return next(filter(None, (self._client.resource(one["groupVersion"], name.kind) for one in versions)), None)
+
+    def _pause(self) -> bool:
+        time.sleep(POLL_SECONDS)
+        return time.monotonic() < self._end
+
+
+def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
+    """Do the work of the module, and return its result."""
+    client = _client.client_of(parameters)
+    if check_mode and not client.reachable():
+        return {"changed": bool(parameters["records"]), "objects": [], "waiting": []}
+    client.wait_ready(0 if check_mode else START_SECONDS)
+    seconds, last = _client.wait_part(parameters)
+    records, before = Records(client, end=time.monotonic() + seconds), _observe.records(client)
+    deletions = [*records.plan(map(_model.identity_of, parameters["delete"]), spare=map(_model.identity_of, parameters["spare"]))]
+    texts = {name: text for name, text in parameters["records"].items() if (text or None) != before.get(name)}
+    left = waiting = [] if check_mode else records.delete(deletions)
+    if not (check_mode or left):
+        records.write(texts)
+        waiting = records.await_health({**before, **texts}.get(parameters["healthy"], ""))
+    result = _manifests_plan.report([step for _path, _uid, step in deletions])
+    result.update(changed=bool(deletions or texts), waiting=waiting, observation={"addons": _observe.observe(client)})
+    if waiting and last:
+        pending = _manifests_plan.Pending(tuple(waiting))
+        result.update(failed=True, msg=_manifests_plan.waiting_failed(pending, present=not left, seconds=parameters["wait_timeout"]))
+    return result
+
+
+def main() -> None:
+    module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
+    with module.failing_on(_client.KubernetesError):
+        result = run(module.params, check_mode=module.check_mode)
+    module.exit_json(**result)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,4 @@
+---
+- name: Fetch and check the add-ons
+  quorate.kubernetes.addons:
+    state: fetched

@@ -1,0 +1,97 @@
+"""Records, deletion and health of add-ons, with a real API server."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import identity
+
+
+def thing(kind, name, version="v1", **rest):
+    return {"apiVersion": version, "kind": kind, **rest, "metadata": {"name": name, **rest.get("metadata", {})}}
+
+
+def names(*things):
+    return [dataclasses.asdict(identity(one)) for one in things]
+
+
+def apply(cluster, *things):
+    assert not cluster.run_module("manifests", documents=json.dumps(things)).get("failed")
+
+
+def record(cluster, name, **fields):
+    assert cluster.run_module("addon_records", records={name: _model.text_of(_model.Record(**fields))})["changed"]
+
+
+def test_only_own_objects_without_data_are_deleted(cluster):
+    own, foreign = thing("Secret", "own", stringData={"a": "hunter22"}), thing("ConfigMap", "foreign")
+    claim = thing("PersistentVolumeClaim", "data", spec={"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}})
+    role, old = (thing("ClusterRole", name, "rbac.authorization.k8s.io/v1") for name in ("still-wanted", "old-version"))
+    apply(cluster, own, claim, role, old)
+    cluster.create(foreign)
+    record(cluster, "leaves")
+    former = [{**names(role)[0], "namespace": "ignored"}, {**names(old)[0], "api_version": "rbac.authorization.k8s.io/v1beta1"}]
+    arguments = {"delete": [*names(own, foreign, claim), *former], "spare": names(role), "records": {"leaves": ""}}
+
+    preview = cluster.run_module("addon_records", check_mode=True, **arguments)
+    assert [one["name"] for one in preview["objects"]] == ["old-version", "own"]
+    assert cluster.get("secret", "own")["data"]["a"] not in json.dumps(preview)
+    assert cluster.run_module("addon_records", **arguments)["objects"] == preview["objects"]
+    existing = cluster.kubectl("get", "secret,configmap,pvc,clusterrole", "--all-namespaces", "--output=name").split()
+    asked = {"own", "foreign", "data", "still-wanted", "old-version", "quorate-addon-leaves"}
+    assert {one.partition("/")[2] for one in existing} & asked == {"foreign", "data", "still-wanted"}
+    assert not cluster.run_module("addon_records", **arguments)["changed"]
+
+
+def test_finalizer_keeps_the_record_and_what_its_controller_needs(cluster):
+    held, account = thing("ConfigMap", "held", metadata={"finalizers": ["example.com/hold"]}), thing("ServiceAccount", "controller")
+    apply(cluster, held, account)
+    record(cluster, "held")
+    arguments = {"delete": names(account, held), "records": {"held": ""}, "wait_timeout": 1}
+    result = cluster.run_module("addon_records", **arguments)
+    assert result["failed"]
+    assert "example.com/hold" in result["msg"]
+    assert "held" in result["observation"]["addons"]["records"]
+    assert cluster.get("serviceaccount", "controller")
+    cluster.patch("/api/v1/namespaces/default/configmaps/held", {"metadata": {"finalizers": None}})
+    assert "held" not in cluster.run_module("addon_records", **arguments)["observation"]["addons"]["records"]
+    assert cluster.get("serviceaccount", "controller") is None
+
+
+def symptoms(cluster, addon):
+    answer = cluster.run_module("cluster_info", servers={"m1": cluster.server}, gather=[], symptoms=True)["symptoms"]["addons"]
+    assert not answer["failure"]
+    return [(one["cause"].partition(":")[0], one["is_serious"]) for one in answer["symptoms"] if one["subject"] == addon]
+
+
+def test_health_is_awaited_and_reported(cluster):
+    cluster.create_node("sign", ready=False)
+    cluster.create(
+        thing("Secret", "release", metadata={"labels": {"owner": "helm", "name": "web", "version": "1", "status": "pending-install"}})
+    )
+    sign, lost = _model.Sign(identity(thing("Node", "sign")), "Ready"), identity(thing("Deployment", "lost", "apps/v1"))
+    record(cluster, "signs", health=(sign,), objects=(lost,), releases=("default/web",))
+    result = cluster.run_module("addon_records", healthy="signs", wait_timeout=1)
+    assert result["failed"]
+    assert "Node sign: not Ready" in result["msg"]
+    assert "signs" in result["observation"]["addons"]["unhealthy"]
+    assert symptoms(cluster, "signs") == [
+        ("Deployment lost", True),
+        ("Node sign", True),
+        ("the release default/web is pending-install", True),
+    ]
+    cluster.set_node_status("sign", ready=True)
+    assert not cluster.run_module("addon_records", healthy="signs").get("failed")
+    cluster.run_module("addon_records", records={"signs": ""})
+    cluster.kubectl("delete", "node", "sign")
+
+
+@pytest.mark.parametrize(("check_mode", "after_changes", "fails"), [(True, True, False), (True, False, True), (False, True, True)])
+def test_preview_accepts_what_earlier_add_ons_would_create(cluster, check_mode, after_changes, fails):
+    things = [thing("Issuer", "a", "example.com/v1"), thing("ConfigMap", "a", metadata={"namespace": "not-yet"})]
+    result = cluster.run_module("manifests", check_mode=check_mode, after_changes=after_changes, documents=json.dumps(things))
+    assert (bool(result.get("failed")), [one["action"] for one in result.get("objects", ())]) == (fails, [] if fails else ["created"] * 2)

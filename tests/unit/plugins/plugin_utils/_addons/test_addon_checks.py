@@ -1,0 +1,65 @@
+"""The rows of addons_extra."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _checks, _rows
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._diagnosis import _secrets
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN
+
+FILES, CHART = {"files": ["a"]}, {"chart": "oci://registry.example.com/a", "version": "1.0.0"}
+SIGN = {"apiVersion": "v1", "kind": "Pod", "name": "a"}
+
+
+def problems(extra):
+    return [f"{one.what}. {one.remedy}" for one in _checks.problems(extra, built_in=["coredns"], directory="/")]
+
+
+@pytest.mark.parametrize(
+    "row", [FILES, CHART, {"enabled": False}, {"files": "a", "needs": "coredns", "timeout": "60", "wait": "no", "health": [SIGN]}]
+)
+def test_accepted(row):
+    assert problems({"x": row}) == []
+
+
+@pytest.mark.parametrize(
+    ("extra", "words"),
+    [
+        ({"My_App": FILES}, "lower-case"),
+        ({"storage": FILES}, "addons_storage"),
+        ({"x": None}, "enabled: false"),
+        ({"x": {"text": ""}}, "neither objects nor a chart"),
+        ({"x": {"file": ["a"]}}, "Did you mean files?"),
+        ({"x": {**FILES, **CHART}}, "two add-ons"),
+        ({"x": {**FILES, "namespace": "a"}}, "Remove namespace"),
+        ({"x": {**FILES, "enabled": "ture"}}, "x.enabled"),
+        ({"x": {**FILES, "enabled": None}}, "x.enabled"),
+        ({"x": {**FILES, "timeout": "5m"}}, "x.timeout"),
+        ({"x": {**FILES, "health": [{"kind": "Pod"}]}}, "x.health"),
+        ({"x": {**FILES, "needs": ["ingress"]}}, "Set addons_ingress"),
+        ({"x": {**FILES, "needs": ["y"]}, "y": {"enabled": False}}, "needs y, which is not enabled"),
+        ({"x": {**FILES, "needs": ["y"]}, "y": {**FILES, "needs": ["x"]}}, "x needs y needs x"),
+        ({"x": CHART, "y": {**CHART, "release": "x"}}, "release default/x"),
+    ],
+)
+def test_refused(extra, words):
+    (problem,) = problems(extra)
+    assert words in problem
+
+
+def test_order():
+    rows = _rows.of_user(
+        {"issuer": {**FILES, "needs": ["operator"]}, "operator": CHART, "shop": CHART, "secrets": FILES, "off": {"enabled": "no"}}
+    )
+    ordered = _rows.in_order([*rows, BUILT_IN["ingress"], BUILT_IN["coredns"]])
+    assert [row.name for row in ordered] == ["coredns", "ingress", "secrets", "operator", "issuer", "shop"]
+
+
+def test_diagnose_hides_values_and_secrets_but_no_names():
+    secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: a}\nstringData: {a: from-a-secret}"
+    extra = {"x": {**CHART, "namespace": "kube-system", "values": {"a": "from-a-value"}}, "y": {"text": secret}}
+    assert {*_secrets.Variables(directory="/", loader=None).secrets("addons_extra", extra, is_secret=True)} == {
+        "from-a-secret",
+        "from-a-value",
+    }

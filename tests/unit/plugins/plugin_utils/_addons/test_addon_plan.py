@@ -1,0 +1,91 @@
+"""What leaves the cluster, and what the records say meanwhile."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import Record
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import Identity
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _plan, _wanted
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import Addon
+
+A, B, C = (Identity("apps/v1", "Deployment", "default", name) for name in "abc")
+
+
+def plan(wanted, recorded, *, others=(), allowed=None):
+    applied = [*others, *(one for record in wanted.values() for one in record.objects)]
+    return _plan.plan(wanted, recorded, applied=applied, allowed=recorded if allowed is None else allowed)
+
+
+@pytest.mark.parametrize(
+    ("wanted", "others", "deleted"),
+    [
+        pytest.param({"x": Record((A, B))}, [], [], id="unchanged"),
+        pytest.param({"x": Record((A,))}, [], [B], id="object leaves"),
+        pytest.param({}, [], [A, B], id="add-on leaves"),
+        pytest.param({"y": Record((A, B))}, [], [], id="renamed"),
+        pytest.param({}, [A], [B], id="moved to addons_files"),
+        pytest.param({"x": Record((A,), prune=False)}, [], [], id="without prune"),
+        pytest.param({"x": Record((A, Identity("apps/v2", "Deployment", "", "b")))}, [], [], id="other version, default namespace"),
+    ],
+)
+def test_deleted_objects(wanted, others, deleted):
+    assert [one for removal in plan(wanted, {"x": Record((A, B))}, others=others).removals for one in removal.objects] == deleted
+
+
+@pytest.mark.parametrize("kind", ["CustomResourceDefinition", "Namespace", "PersistentVolume", "PersistentVolumeClaim"])
+def test_kinds_with_data_are_not_recorded(kind):
+    assert _plan.record_of(Addon("x"), [Identity("v1", kind, "", "data"), A], origin="").objects == (A,)
+
+
+def test_record_has_old_and_new_objects_until_the_old_ones_are_deleted():
+    found = plan({"x": Record((A, C))}, {"x": Record((A, B))})
+    assert found.records == {"x": Record((A, B, C))}
+    assert [(one.record, one.is_early) for one in found.removals] == [(Record((A, C)), False)]
+
+
+def test_checkouts_that_each_lack_something_may_both_not_delete():
+    found = plan({"x": Record((A, C), origin="bert")}, {"x": Record((A, B), origin="anna")}, allowed=())
+    assert (found.removals, [one.objects for one in found.withheld]) == ([], [(B,)])
+    assert _plan.own(found.records, origin="anna") == _plan.own(found.records, origin="bert") == set()
+
+
+def test_another_checkout_rewrites_no_record():
+    assert plan({"x": Record((A,), origin="bert")}, {"x": Record((A,), origin="anna")}).records == {}
+
+
+def test_add_ons_leave_before_those_that_they_need():
+    recorded = {
+        "issuer": Record((A,), needs=("operator",)),
+        "operator": Record(releases=("a/b",)),
+        "plain": Record((B,)),
+        "storage": Record((C,)),
+    }
+    assert [one.name for one in plan({}, recorded).removals] == ["issuer", "operator", "plain", "storage"]
+
+
+@pytest.mark.parametrize(("wanted", "uninstalled"), [({"x": Record(releases=("b/x",))}, ("a/x",)), ({"y": Record(releases=("a/x",))}, ())])
+def test_release_is_uninstalled_first_unless_another_add_on_has_it(wanted, uninstalled):
+    assert [(one.releases, one.is_early) for one in plan(wanted, {"x": Record(releases=("a/x",))}).removals] == [(uninstalled, True)]
+
+
+def test_stored_record_opens():
+    name = '{"api_version": "apps/v1", "kind": "Deployment", "name": "a", "namespace": "default"}'
+    text = (
+        f'{{"health": [{{"condition": "Up", "identity": {name}}}], "needs": ["y"], "objects": [{name}], '
+        '"origin": "pc:/a", "prune": true, "releases": ["a/b"]}'
+    )
+    assert _model.parse(text) == Record((A,), ("a/b",), (_model.Sign(A, "Up"),), ("y",))
+    assert _model.text_of(_model.parse(text)) == text
+
+
+@pytest.mark.parametrize("text", ["", "[]", "null", '{"objects": [1]}', "[" * 100_000], ids=len)
+def test_damaged_record(text):
+    assert _model.parse(text) is None
+
+
+@pytest.mark.parametrize(("name", "other", "conflicts"), [("x", 2, 1), ("x", 1, 0), ("coredns", 2, 0)])
+def test_object_in_two_places(name, other, conflicts):
+    one, two = (_wanted.Manifest(apiVersion="v1", kind="ConfigMap", metadata={"name": "a"}, data=value) for value in (1, other))
+    assert len([*_wanted.conflicts(_wanted.Wanted([], [], {name: [one]}, [two]))]) == conflicts
