@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import pytest
+import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
-from tests.bench.played.cluster import Cluster
+from tests.bench.played.cluster import ROOT, Cluster
 
 WORKER = "w0001"
 PATH = "/srv/{{ 6 * 7 }}"
@@ -59,6 +60,11 @@ def test_run_asks_and_then_keeps_the_volume(cluster, command):
 def test_reset_reads_the_disk_without_an_answer(cluster, master):
     cluster.change("m1", **master)
     refusal(cluster, *RESET, "--limit=workers", "--extra-vars=reset_force=true")
+
+
+def test_reset_knows_the_default_directory_of_the_addon():
+    directory = yaml.safe_load((ROOT / "roles/addons/defaults/main.yml").read_text())["addons_storage_directory"]
+    assert f"addons_storage_directory | default('{directory}')" in (ROOT / "roles/reset/vars/main.yml").read_text()
 
 
 @LONG
