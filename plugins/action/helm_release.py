@@ -101,7 +101,7 @@ class _Release:
         missing = cluster.missing(before) if cluster else []
         if not (reason := self._history.reason(source.digest, self._values) or ("objects are missing" if missing else "")):
             return
-        wanted = _render.Wanted(self.chart, source.content, self._values)
+        wanted = _render.Wanted(self.chart, source.content, self._values, _values.marks(self._values, self._clear_text))
         rendering = self._rendering(wanted, cluster)
         if self._arguments["state"] == "fetched":
             return
@@ -122,9 +122,12 @@ class _Release:
             self._operator().uninstall(last, [thing for thing, live in owned if not _objects.is_kept(live)], cluster=cluster)
 
     def mask(self) -> Mask:
-        """Former values are as secret as the present ones."""
+        """It also hides the secrets of former revisions."""
         former, names = self._history.in_effect, {self.chart.release, self.chart.namespace}
-        secret, public = _values.split([self._values, *(one.record["config"] for one in former)], self._clear_text)
+        secret, public = _values.split(self._values, self._clear_text)
+        for one in former:
+            hidden, shown = _values.split(one.record["config"], self._clear_text | self._history.clear_values(one))
+            secret, public = secret | hidden, public | shown
         return Mask(secret - names, "\n".join([*names, *public, self._chart_text, *(one.chart_text for one in former[:1])]))
 
     @functools.cached_property

@@ -53,7 +53,7 @@ class Operator:
         _prepare(cluster, history)
         if not rendering.postponed:
             self._delete_leftovers(rendering, cluster, history)
-        words = [*wanted.command(history.action), f"--labels={history.labels(wanted.content.digest)}"]
+        words = [*wanted.command(history.action), f"--labels={history.labels(wanted.content.digest, wanted.marks)}"]
         words += ["--replace", *self._apply_flags(None)] if history.action == "install" else self._apply_flags(history.last)
         if failure := self._run(words, cluster, [*rendering.hooks, *rendering.objects], stdin=wanted.stdin):
             raise ChartError(f"The {history.action} failed: {failure}. {self._recover(history)} Remove the cause, and run again.")

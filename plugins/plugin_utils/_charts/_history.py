@@ -19,7 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._model import ChartError
 
 DEPLOYED, FAILED, SUPERSEDED, UNINSTALLING, UNINSTALLED = "deployed", "failed", "superseded", "uninstalling", "uninstalled"
-CHART_LABEL, REVISION_LABEL = "quorate-chart", "quorate-revision"
+CHART_LABEL, REVISION_LABEL, CLEAR_LABEL = "quorate-chart", "quorate-revision", "quorate-clear-values"
 LONGEST_LABEL = 63
 FOREIGN_MINUTES = 15
 """For so long, a Helm that no run has started is taken to be still working."""
@@ -128,9 +128,13 @@ class History:
         has_run = DEPLOYED in statuses or (SUPERSEDED in statuses and statuses[-1] not in (UNINSTALLING, UNINSTALLED))
         return "upgrade" if has_run else "install"
 
-    def labels(self, digest: str) -> str:
+    def labels(self, digest: str, marks: str) -> str:
         """The labels of the next revision."""
-        return f"{CHART_LABEL}={digest[:LONGEST_LABEL]},{REVISION_LABEL}={self.number + 1}"
+        return f"{CHART_LABEL}={digest[:LONGEST_LABEL]},{REVISION_LABEL}={self.number + 1},{CLEAR_LABEL}={marks}"
+
+    def clear_values(self, revision: Revision) -> set[_values.Leaf]:
+        """Those that the inventory had in clear text when a run made this revision."""
+        return _values.marked(origin.record["config"], origin.label(CLEAR_LABEL)) if (origin := self._origin(revision)) else set()
 
     def reason(self, digest: str, values: Mapping[str, Any]) -> str:
         """Why the release is not that of the inventory; empty if it is. The values are compared themselves, so no digest of them is stored."""
@@ -138,9 +142,7 @@ class History:
             return "it is new"
         if last.status != DEPLOYED:
             return f"revision {last.number} is {last.status}"
-        # A rollback repeats an earlier revision.
-        origin = next((one for one in self.revisions if one.is_own and one.label(REVISION_LABEL) == last.label(REVISION_LABEL)), None)
-        if not origin or any(origin.record[key] != last.record[key] for key in ("chart", "config", "manifest")):
+        if not (origin := self._origin(last)):
             return f"revision {last.number} is not from the inventory"
         same = {
             "another chart": origin.label(CHART_LABEL) == digest[:LONGEST_LABEL],
@@ -155,3 +157,8 @@ class History:
         if last.status == "pending-rollback" and any(one.is_own and one.status == FAILED for one in self.revisions[-2:-1]):
             return False
         return now - datetime.datetime.fromisoformat(last.secret["metadata"]["creationTimestamp"]).timestamp() < FOREIGN_MINUTES * 60
+
+    def _origin(self, revision: Revision) -> Revision | None:
+        """The revision of a run that this one is, or that it repeats as a rollback."""
+        own = (one for one in self.revisions if one.is_own and one.label(REVISION_LABEL) == revision.label(REVISION_LABEL))
+        return next((one for one in own if all(one.record[key] == revision.record[key] for key in ("chart", "config", "manifest"))), None)

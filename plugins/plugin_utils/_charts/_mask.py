@@ -24,7 +24,8 @@ _WORD = re.compile(r"[^\W_]+")
 _ENCODED = re.compile(
     r"(?<![\w+/])(?![A-Z][A-Za-z]+/[a-z0-9]+[/-])(?:(?=[\w+/]*[A-Z])(?=[\w+/]*\d)[\w+/]{24,}=*|[\w+/]{6,}=+(?=[\\\"']*(?:[\s,}\]]|$)))"
 )
-_OWN_WORDS = "hidden secret changed true false null n Helm"
+# Of YAML, of Helm, and of common errors. Hiding these would tell more about a secret than showing them.
+_OWN_WORDS = "hidden true false null n Helm Secret Invalid value values label name must failed error ready"
 
 
 @dataclasses.dataclass(frozen=True)

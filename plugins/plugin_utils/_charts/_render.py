@@ -24,11 +24,12 @@ _OF_TEMPLATE = ("execution error at", "nil pointer", "error calling")
 
 @dataclasses.dataclass(frozen=True)
 class Wanted:
-    """A release as the inventory has it."""
+    """A release as the inventory has it. C(marks) says which of its values are in clear text there."""
 
     chart: Chart
     content: Content
     values: Mapping[str, Any] = dataclasses.field(repr=False)
+    marks: str
 
     def command(self, verb: str) -> list[str]:
         """Helm reads L(stdin) then. Without any values, an upgrade would keep the former ones."""

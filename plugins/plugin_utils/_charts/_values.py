@@ -11,6 +11,7 @@ from __future__ import annotations
 import contextlib
 import functools
 import json
+import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
@@ -21,6 +22,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._model import Chart, ChartError, path_of
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _documents, _files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import Reading, Unreadable
+
+MOST_MARKS = 220
+"""So many bits fit into a label."""
 
 Leaf = tuple[str, str]
 """The innermost key of a value, and the value as text."""
@@ -56,7 +60,7 @@ def are_equal(one: Mapping[str, Any], other: Mapping[str, Any]) -> bool:
 def leaves(value: Any, key: str = "") -> Iterator[Leaf]:
     """Each key comes as a leaf with an empty value, too."""
     if isinstance(value, Mapping):
-        yield from (leaf for name, item in value.items() for leaf in ((name, ""), *leaves(item, name)))
+        yield from (leaf for name, item in sorted(value.items()) for leaf in ((name, ""), *leaves(item, name)))
     elif isinstance(value, list):
         yield from (leaf for item in value for leaf in leaves(item, key))
     elif value is not None and not isinstance(value, bool):
@@ -71,6 +75,19 @@ def in_clear_text(chart: Chart, *, directory: str, inventories: Iterable[str]) -
         with contextlib.suppress(OSError, RecursionError, yaml.YAMLError):
             found.update(leaves(list(yaml.load_all(path.read_bytes(), getattr(yaml, "CBaseLoader", yaml.BaseLoader)))))
     return found
+
+
+def marks(values: Mapping[str, Any], clear: Collection[Leaf]) -> str:
+    """A label with one bit for each value, which says whether it is in clear text. Later diffs may then show it, though the inventory lacks it."""
+    found = [leaf for leaf in leaves(values) if leaf[1]]
+    return f"{len(found)}-{sum(1 << index for index, leaf in enumerate(found[:MOST_MARKS]) if leaf in clear):x}"
+
+
+def marked(values: Mapping[str, Any], label: str) -> set[Leaf]:
+    """The leaves that L(marks) has found in clear text."""
+    found = [leaf for leaf in leaves(values) if leaf[1]]
+    bits = int(match[1], 16) if (match := re.fullmatch(rf"{len(found)}-([0-9a-f]+)", label)) else 0
+    return {leaf for index, leaf in enumerate(found) if bits >> index & 1}
 
 
 def split(values: Any, clear: Collection[Leaf]) -> tuple[set[str], set[str]]:

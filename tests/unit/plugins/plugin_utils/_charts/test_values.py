@@ -27,3 +27,10 @@ def test_only_clear_text_is_public(tmp_path):
     secret, public = _values.split([{"tag": "new", "port": 80, "password": "weak", "word": "port", "pin": 1234}, {"tag": "old"}], clear)
     assert secret == {"weak", "port", "1234", "old"}
     assert {"new", "80"} < public
+
+
+def test_label_remembers_the_clear_text():
+    label = _values.marks({"word": "secret", "tag": "old"}, {("tag", "old")})
+    assert _values.marked({"tag": "old", "word": "secret"}, label) == {("tag", "old")}
+    assert _values.marked({"word": "secret"}, label) == _values.marked({"word": "secret"}, "") == set()
+    assert len(_values.marks({"a": ["b"] * 10_000}, {("a", "b")})) <= 63
