@@ -24,6 +24,7 @@ fetch:
   # The stage plan would refuse the same, but only after hosts have got programs and certificates.
   - {name: Check the etcd data, run: etcd/check_data, hosts: survey.members_to_check}
   - {name: Check the data of the etcd for Events, run: etcd/check_events_data, instance: events, hosts: survey.members_to_check, needs: survey.with_events}
+  - {name: Check that deleted pools have no nodes, run: pools/check_deleted, once: survey.any_pool_master, needs: survey.former_pools}
   - {name: Send new CAs and keys to the backup storage before a host uses them, run: pki/send_keys, once: cluster.with_remote}
   # Before anything is installed, so that a missing or wrong file for one host stops the run for all.
   - {name: Check the packages of the bundle, run: node/check_bundle, hosts: survey.prepare_system}
