@@ -6,6 +6,7 @@ release_summary: |
   They add, remove and expel hosts, replace dead
   members of etcd, renew certificates, and rotate CAs and keys. Nodes run containerd, CRI-O or Docker, with flannel or a CNI of your own.
   Metrics, logs, dual stack and a virtual address for the API are optional.
+  So are local volumes, LoadBalancer addresses, Gateway API and Ingress. The inventory can have add-ons and Helm charts of your own.
   If the kernels can, a new cluster runs kube-proxy and flannel with nftables, and enforces NetworkPolicies.
   A mirror needs the package ``kube_network_policies`` for that.
   In a cloud, workers of pools join by themselves, a cloud controller manager looks after the nodes, and etcd gets new machines.
@@ -37,6 +38,10 @@ breaking_changes:
   - >-
     addons - manifests in text and templates are read as kubectl reads them. ``22:30`` stays text, ``y`` and ``n`` are true and false, and a block at the end
     keeps its line end. Look at ``site --check --diff`` first.
+  - >-
+    addons - turning off metrics-server or Headlamp deletes its objects. One that was turned off earlier is only reported. ``addons_files``, ``addons_objects``
+    and ``addons_text`` are applied after the add-ons.
+  - remove, reset - they ask before they abandon the local volumes of a host. Unattended runs need ``remove_abandon_volumes`` or ``reset_abandon_volumes``.
   - pki - ``pki_passphrase`` needs at least 16 characters.
   - artifacts - a download needs a digest in the collection or in the lock file, unless ``artifacts_accept_unpinned`` names its package.
   - pki - a folder ``pki`` of another cluster, or from before a rotation, is refused. To lift the denial of an expelled host, set its end to now.
