@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._ma
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base, _journal, _new_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _apply, _plan, _wanted
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._model import ChartError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import ChartError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation

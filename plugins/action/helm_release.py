@@ -22,15 +22,15 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import 
     _apply,
     _helm,
     _history,
-    _model,
     _objects,
     _render,
+    _row,
     _source,
     _values,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluster import Cluster
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._mask import Mask
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._model import ChartError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import ChartError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
@@ -60,7 +60,7 @@ class ActionModule(_base.LocalAction):
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         directory = str(arguments["relative_to"] or task_vars.get("playbook_dir") or ".")
         is_absent = arguments["state"] == "absent"
-        if not is_absent and (problems := [*_model.problems(arguments["name"], arguments["chart"], directory=directory)]):
+        if not is_absent and (problems := [*_row.problems(arguments["name"], arguments["chart"], directory=directory)]):
             return {"failed": True, "diff": [], "msg": "\n".join(f"{one.what}. {one.remedy}." for one in problems)}
         with _helm.opened(arguments["helm"] or "helm", directory=directory) as helm:
             release = _Release(self, {**arguments, "relative_to": directory}, task_vars, helm)
@@ -86,7 +86,7 @@ class _Release:
         self._history = _history.History()
         self._values: Mapping[str, Any] = {}
         self._chart_text = ""
-        self.chart = _model.Chart.of(arguments["name"], arguments["chart"])
+        self.chart = _row.Chart.of(arguments["name"], arguments["chart"])
         self.result: dict[str, Any] = {"changed": False, "plan": [], "diff": []}
 
     def present(self) -> None:

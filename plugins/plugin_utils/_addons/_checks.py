@@ -13,7 +13,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _names
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _rows
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _model as _charts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _row as _charts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addon_table
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN, EXTRA, Addon
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory

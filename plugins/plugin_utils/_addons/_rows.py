@@ -12,7 +12,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import Sign
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import Identity
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _model as _charts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _row as _charts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addon_table, _text_values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN, EXTRA, Addon
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _reader

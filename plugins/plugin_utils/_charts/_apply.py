@@ -13,8 +13,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluster import Cluster
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._history import History, Revision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._mask import Mask
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._model import Chart, ChartError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._render import Rendering, Wanted
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import Chart, ChartError
 
 SHOWN_CAUSES = 5
 MOST_WAITS = 6

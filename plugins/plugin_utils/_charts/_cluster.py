@@ -14,8 +14,8 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan, _readiness
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _objects
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._history import History, Revision
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._model import Chart
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._objects import Thing
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import Chart
 
 MANAGER = "quorate-charts"
 SHORT_LIVED = ("Job", "Pod")

@@ -19,7 +19,7 @@ from pathlib import Path
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._model import ChartError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import ChartError
 
 LARGEST = 100 * 2**20
 """Bytes of an unpacked chart. Helm has the same limit."""

@@ -20,7 +20,7 @@ from concurrent.futures import ThreadPoolExecutor, wait
 from pathlib import Path
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._model import ChartError, path_of
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import ChartError, path_of
 
 OLDEST = (4, 2)
 SECONDS = 600.0

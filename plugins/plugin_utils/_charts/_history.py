@@ -16,7 +16,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _content, _objects, _values
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._model import ChartError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import ChartError
 
 DEPLOYED, FAILED, SUPERSEDED, UNINSTALLING, UNINSTALLED = "deployed", "failed", "superseded", "uninstalling", "uninstalled"
 CHART_LABEL, REVISION_LABEL, CLEAR_LABEL = "quorate-chart", "quorate-revision", "quorate-clear-values"

@@ -13,7 +13,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan, _object_text
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._mask import Mask
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._model import Chart, ChartError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import Chart, ChartError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _documents
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import Unreadable
 

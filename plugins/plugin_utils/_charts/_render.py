@@ -16,7 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluste
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._content import Content
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._helm import Helm, HelmError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._history import History
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._model import Chart
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import Chart
 
 _UNKNOWN_KIND, _OTHER_VERSION = "no matches for kind", "chart requires kubeVersion"
 _OF_TEMPLATE = ("execution error at", "nil pointer", "error calling")

@@ -24,7 +24,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._content import Content
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._helm import Helm, HelmError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._mask import Mask
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._model import OCI, Chart, ChartError, path_of
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import OCI, Chart, ChartError, path_of
 
 
 def key(chart: Chart) -> str:

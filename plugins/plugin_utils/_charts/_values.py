@@ -19,7 +19,7 @@ from typing import Any
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _redaction
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._model import Chart, ChartError, path_of
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import Chart, ChartError, path_of
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _documents, _files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import Reading, Unreadable
 

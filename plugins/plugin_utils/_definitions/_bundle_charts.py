@@ -9,14 +9,13 @@ import contextlib
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
-from ansible.module_utils.parsing.convert_bool import boolean
-
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._archive import File
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._standalone import ARTIFACTS, BundleError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _helm, _source
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._model import Chart, ChartError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import Chart, ChartError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addon_table
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 
@@ -27,8 +26,8 @@ class Charts:
         self._setting = _expressions.Evaluator(templar, task_vars).for_roles
         self._directory = str(_cluster_topology.of(task_vars)["inventory_directory"])
         self._progress = progress
-        rows = self._setting("addons_extra").items()
-        self._charts = {name: Chart.of(name, row) for name, row in rows if row.get("chart") and boolean(row.get("enabled", True))}
+        rows = self._setting(_addon_table.EXTRA).items()
+        self._charts = {name: Chart.of(name, row) for name, row in rows if _addon_table.is_enabled(row) and row.get("chart")}
 
     def __bool__(self) -> bool:
         return bool(self._charts)

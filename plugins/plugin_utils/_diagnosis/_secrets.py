@@ -14,7 +14,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _redaction
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _model as _charts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _row as _charts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addon_table, _text_values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _inventory_check, _reader
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain

@@ -39,14 +39,14 @@ class ControlNode:
         (folder / "helm").write_text(f'#!/bin/sh\necho "$$ $*" >>{folder}/calls\nexec {self.binary} "$@"\n')
         (folder / "helm").chmod(0o755)
 
-    def start(self, values=None, *, row=None, check=False, **arguments):
+    def start(self, values=None, *, row=None, check=False, then=(), **arguments):
         api = {"endpoint": "".join(self.servers[:1]), "servers": {"master": "".join(self.servers[-1:])}}
         topology = {"api": api, "masters": ["master"], "hosts": {"master": {"outside": ""}}, "versions": dict(harness.VERSIONS)}
         row = {"chart": "shop", "namespace": self.namespace, "values": values or {}, **(row or {})}
         (self.folder / "group_vars/all/main.yml").write_text(yaml.safe_dump({"cluster_topology": topology, "row": row, **self.variables}))
         given = {"name": "shop", "chart": "{{ row }}", "helm": "./helm", "pki_directory": str((self.cluster or self).folder / "pki")}
         task = {"quorate.kubernetes.helm_release": {**given, "wait_timeout": 120, **arguments}}
-        (self.folder / "play.yml").write_text(yaml.safe_dump([{"hosts": "master", "gather_facts": False, "tasks": [task]}]))
+        (self.folder / "play.yml").write_text(yaml.safe_dump([{"hosts": "master", "gather_facts": False, "tasks": [task, *then]}]))
         for name in ("calls", "result"):
             (self.folder / name).write_text("")
         own = {"ANSIBLE_CONFIG": harness.ROOT / "ansible.cfg", "ANSIBLE_CALLBACK_PLUGINS": harness.ROOT / "tests/callbacks"}
@@ -71,7 +71,7 @@ class ControlNode:
         code, output = self.start(values, **arguments).wait(400), (self.folder / "output").read_text()
         assert code == (2 if fails else 0), output[-3000:]
         assert TEST_SECRET not in output + str(self.calls())
-        return {**json.loads((self.folder / "result").read_text()), "output": output}
+        return {**json.loads((self.folder / "result").read_text().splitlines()[0]), "output": output}
 
     def refusal(self, values=None, **arguments):
         return self.run(values, fails=True, **arguments)["msg"]

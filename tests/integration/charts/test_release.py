@@ -12,6 +12,9 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _summary
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file
 from tests.cluster.secrets import TEST_SECRET
 from tests.integration.api.harness import wait_for
 
@@ -233,3 +236,21 @@ def test_scaffold_of_helm_with_a_dependency(node):
     preview = node.run({**values, "image": {"tag": "stable"}}, row=row, check=True)
     assert "image: nginx:stable" in preview["output"]
     assert preview["plan"][1:] == ["update Secret shop", "update ConfigMap shop", "update Deployment shop-web"]
+
+
+@long
+def test_plan_depends_on_the_inputs_and_not_on_generated_values(node):
+    node.run()
+    node.variables["__cluster_phase"] = _journal.PREVIEW
+
+    def plan(word):
+        node.run({"word": word}, then=[{"ansible.builtin.raw": f"cp {node.folder}/tmp/*/quorate/journal {node.folder}"}])
+        *_earlier, (_id, _task, changes) = _journal.parse((node.folder / "journal").read_bytes().splitlines(keepends=True))
+        assert _summary.change_lines(_summary.Run(changes)) == [f"  cluster: upgrade release {node.namespace}/shop"]
+        return _plan_file.document(changes, key=b"key", cluster="test", playbook="site", hooks={})
+
+    approved = plan(VAULTED)
+    assert approved == plan(VAULTED)
+    assert TEST_SECRET not in str(approved)
+    assert _plan_file.differences(approved, plan(f"{VAULTED}2")) == [f'cluster: "release {node.namespace}/shop: upgrade" has other content']
+    assert node.statuses() == ["deployed"]

@@ -9,7 +9,7 @@ import json
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._history import History, Revision
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._model import ChartError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import ChartError
 
 
 def history(text):

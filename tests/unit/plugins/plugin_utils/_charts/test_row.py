@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _row
 
 REPOSITORY = {"chart": "shop", "repository": "https://charts.example.com/stable", "version": "1.2.3"}
 OCI = {"chart": "oci://registry.example.com:5000/charts/shop", "version": "v1.2.3-rc.1+a"}
@@ -40,6 +40,6 @@ LOCAL = {"chart": "shop.tgz"}
 )
 def test_problems(row, expected, tmp_path):
     (tmp_path / "shop.tgz").touch()
-    found = [*_model.problems("shop", row, directory=str(tmp_path))]
+    found = [*_row.problems("shop", row, directory=str(tmp_path))]
     assert [expected in one.what for one in found] == [True] * bool(expected)
     assert "hunter2" not in str(found)
