@@ -41,6 +41,7 @@ breaking_changes:
   - >-
     addons - turning off metrics-server or Headlamp deletes its objects. One that was turned off earlier is only reported. ``addons_files``, ``addons_objects``
     and ``addons_text`` are applied after the add-ons.
+  - smoke_test - it fails if the master that runs it has no route to the Service network.
   - remove, reset - they ask before they abandon the local volumes of a host. Unattended runs need ``remove_abandon_volumes`` or ``reset_abandon_volumes``.
   - pki - ``pki_passphrase`` needs at least 16 characters.
   - artifacts - a download needs a digest in the collection or in the lock file, unless ``artifacts_accept_unpinned`` names its package.

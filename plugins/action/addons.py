@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import functools
 import os
 import socket
 from collections.abc import Mapping, Sequence
@@ -15,12 +16,13 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Addons
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import Identity, identity
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base, _journal, _new_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _apply, _plan, _wanted
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import ChartError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN, Addon
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
@@ -33,13 +35,11 @@ ARGUMENT_SPEC: dict[str, Any] = {
 
 @dataclasses.dataclass(frozen=True)
 class _Decision:
+    """C(rows) are those that this playbook applies, and C(applied) all objects of the inventory."""
+
     plan: _plan.Plan
+    rows: Sequence[Addon]
     applied: Sequence[Identity]
-
-
-def _manages_addons() -> bool:
-    """Only playbooks with a preview delete add-ons. The others also do not wait for applications, which must not hold up a repair."""
-    return bool(_run_plan.data()["cluster"]["playbook"]["prunes"])
 
 
 def _noted(phase: str) -> set[str]:
@@ -61,17 +61,17 @@ class ActionModule(_base.Action):
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments, variables = _arguments.validated(self, ARGUMENT_SPEC), _wanted.Variables(self, task_vars)
         wanted, cluster = variables.wanted(), _apply.Cluster(self, task_vars, variables)
-        seen = next((one["addons"] for one in _observation.of_masters(task_vars) if "addons" in one), None)
-        if arguments["state"] == "present" and self._has_to_ask(seen, task_vars):
-            seen = cluster.observe()
-        seen = seen or Addons(records={}, unhealthy={}, deployments=[])
+        answer = next((one["addons"] for one in _observation.of_masters(task_vars) if "addons" in one), None)
+        if arguments["state"] == "present" and self._has_to_ask(answer, task_vars):
+            answer = cluster.observe()
+        seen = answer or Addons(records={}, unhealthy={}, deployments=[])
         decision = self._decide(wanted, seen, variables=variables, task_vars=task_vars)
         try:
             if arguments["state"] == "present":
                 self._apply(cluster, wanted, decision, seen=seen, wait=arguments["wait"])
-            else:
-                for row in (row for row in wanted.rows if row.chart):
-                    cluster.release(row, state="fetched")
+            # A cluster that is down must be repairable without its charts. It may serve them itself.
+            elif answer or _new_hosts.is_new_cluster(_cluster_topology.of(task_vars)["masters"]):
+                cluster.fetch(decision.rows, decision.plan.removals)
         except _base.Refused as error:
             return {**cluster.result, "failed": True, "msg": str(error)}
         return {**cluster.result, "addons": [row.name for row in wanted.rows]}
@@ -97,29 +97,41 @@ class ActionModule(_base.Action):
             recorded[row.name] = _plan.record_of(row, map(identity, variables.objects(row)), origin="")
         if recorded != records:
             applied += variables.of_other_steps()
-        allowed = {*_plan.own(recorded, origin=origin), *_text_values.as_list(variables["addons_remove"])} if _manages_addons() else set()
-        plan = _plan.plan(records, recorded, applied=applied, allowed=allowed)
-        stopping = {one.name for one in plan.withheld if _manages_addons() and _plan.stops_run(one)}
-        is_approved = bool(stopping and _cluster_topology.of(task_vars)["pipeline"]["approved"]) and (
-            self.notes.only_compares or stopping <= _noted(_journal.PREVIEW)
-        )
-        if stopping and not (is_approved or self._task.check_mode):
-            raise _base.Refused(f"No add-on was changed. {_plan.explanation(plan.withheld)}")
-        if plan.withheld and not is_approved:
-            self._display.warning(" ".join(_plan.explanation(plan.withheld).split()))
-        return _Decision(_plan.plan(records, recorded, applied=applied, allowed=allowed | stopping), applied)
+        topology = _cluster_topology.of(task_vars)
+        # Another master may have turned it on.
+        recorded = {name: one for name, one in recorded.items() if name in records or name not in topology["addons"]}
+        if not _run_plan.data()["cluster"]["playbook"]["manages_addons"]:
+            return _Decision(_plan.of_built_in(records, recorded, applied=applied), [row for row in wanted.rows if row.template], applied)
+        plan = functools.partial(_plan.plan, records, recorded, applied=applied)
+        allowed = {*_plan.own(recorded, origin=origin), *_text_values.as_list(variables["addons_remove"])}
+        allowed |= self._confirmed(plan(allowed=allowed).withheld, has_approved_plan=bool(topology["pipeline"]["approved"]))
+        return _Decision(plan(allowed=allowed), wanted.rows, applied)
+
+    def _confirmed(self, withheld: Sequence[_plan.Removal], *, has_approved_plan: bool) -> set[str]:
+        """A preview shows what needs a confirmation, and an approved plan gives it. Otherwise the run stops."""
+        names = {one.name for one in withheld if _plan.stops_run(one)}
+        if names and has_approved_plan and (self.notes.only_compares or names <= _noted(_journal.PREVIEW)):
+            return names
+        if names and not self._task.check_mode:
+            raise _base.Refused(f"No add-on was changed. {_plan.explanation(withheld)}")
+        if withheld:
+            self._display.warning(" ".join(_plan.explanation(withheld).split()))
+        return names
 
     def _apply(self, cluster: _apply.Cluster, wanted: _wanted.Wanted, decision: _Decision, *, seen: Addons, wait: bool) -> None:
         plan = decision.plan
+        if plan.left_alone:
+            self._display.warning(
+                f"These add-ons differ from the inventory, and this playbook leaves them to site: {show_hosts(plan.left_alone)}. "
+                "Update this checkout, and preview them with site --check --diff."
+            )
         cluster.record(plan.records)
         for removal in (one for one in plan.removals if one.is_early):
             cluster.remove(removal, applied=decision.applied)
-        cluster.define(wanted.definitions)
-        for row in wanted.rows:
-            # A chart that changes needs the wait for its rollback.
-            waits = wait and row.wait and (not row.manifests or _manages_addons())
-            is_healthy = row.name not in {*seen["unhealthy"], *plan.records} or not _manages_addons()
-            cluster.install(dataclasses.replace(row, wait=waits), wanted.objects[row.name], is_healthy=is_healthy)
+        cluster.define(wanted.definitions, shared=wanted.of_upstream)
+        for row in decision.rows:
+            is_healthy = row.name not in {*seen["unhealthy"], *plan.records}
+            cluster.install(dataclasses.replace(row, wait=wait and row.wait), wanted.objects[row.name], is_healthy=is_healthy)
         cluster.apply(wanted.others, record="objects")
         for removal in (one for one in plan.removals if not one.is_early):
             cluster.remove(removal, applied=decision.applied)

@@ -37,13 +37,14 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "after_changes": {"type": "bool", "default": False},
+    "after_removals": {"type": "bool", "default": False},
     "chart": {"type": "dict", "required": True},
     "helm": {"type": "str", "default": "helm"},
     "name": {"type": "str", "required": True},
     "pki_directory": {"type": "path", "required": True},
     "pki_passphrase": {"type": "str", "default": "", "no_log": True},
     "relative_to": {"type": "path"},
-    "state": {"type": "str", "choices": ["absent", "fetched", "present"], "default": "present"},
+    "state": {"type": "str", "choices": ["absent", "fetched", "present", "removable"], "default": "present"},
     "wait": {"type": "bool", "default": True},
     "wait_timeout": {"type": "float", "default": 300},
 }
@@ -59,7 +60,7 @@ class ActionModule(_base.LocalAction):
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         directory = str(arguments["relative_to"] or task_vars.get("playbook_dir") or ".")
-        is_absent = arguments["state"] == "absent"
+        is_absent = arguments["state"] in ("absent", "removable")
         if not is_absent and (problems := [*_row.problems(arguments["name"], arguments["chart"], directory=directory)]):
             return {"failed": True, "diff": [], "msg": "\n".join(f"{one.what}. {one.remedy}." for one in problems)}
         with _helm.opened(arguments["helm"] or "helm", directory=directory) as helm:
@@ -82,7 +83,7 @@ class _Release:
         self._action, self._arguments, self._variables, self._helm = action, arguments, task_vars, helm
         self._topology = _cluster_topology.of(task_vars)
         self._store = _authority.AuthorityStore(arguments["pki_directory"], arguments["pki_passphrase"] or "")
-        self._applies = not action._task.check_mode and arguments["state"] != "fetched"
+        self._applies = not action._task.check_mode and arguments["state"] in ("absent", "present")
         self._history = _history.History()
         self._values: Mapping[str, Any] = {}
         self._chart_text = ""
@@ -115,6 +116,8 @@ class _Release:
             return
         self._helm.require()
         self._refuse_data_loss([hook for hook in last.hooks if "delete" in _objects.events(hook)], cluster)
+        if self._arguments["state"] == "removable":
+            return
         owned = [*cluster.owned(self._history.in_effect)]
         changes = _objects.changes([live for _thing, live in owned], [], namespace=self.chart.namespace, mask=self.mask())
         self._note("uninstall", f"chart {last.chart}", changes, content=None)
@@ -168,7 +171,13 @@ class _Release:
         kubernetes = self._topology["versions"]["kubernetes"]
         try:
             rendering = _render.render(
-                wanted, helm=self._helm, cluster=cluster, history=self._history, kubernetes=kubernetes, is_early=is_early
+                wanted,
+                helm=self._helm,
+                cluster=cluster,
+                history=self._history,
+                kubernetes=kubernetes,
+                is_early=is_early,
+                replaces=self._arguments["after_removals"] and not self._applies,
             )
         except _helm.HelmError as error:
             raise ChartError(f"Helm refuses the chart: {self.mask().message(str(error))}. Correct the chart or its values.") from None

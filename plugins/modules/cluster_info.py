@@ -114,6 +114,11 @@ addons:
     kind: {description: V(Deployment) or V(DaemonSet), type: str}
     name: {description: Its name, type: str, sample: coredns}
     reason: {description: Why it is not ready. Empty if it is ready, type: str}
+addon_records:
+  description: Internal. The add-ons that have a record in the cluster.
+  returned: with V(addons) in O(gather), if an API server is ready
+  type: list
+  elements: str
 etcd:
   description: The state of etcd, as M(quorate.kubernetes.etcd_info) returns it.
   returned: with O(etcd_endpoints)
@@ -139,6 +144,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model as _addons
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client as _etcd_client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client as _kubernetes_client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state, _drain_apply, _node_plan, _readiness
@@ -250,7 +256,13 @@ class Cluster:
             for kind, resource in WORKLOADS.items()
             for thing in self._collection(server, resource.path(namespace=ADDONS_NAMESPACE))
         ]
-        return {"addons": [{"kind": one["kind"], "name": one["metadata"]["name"], "reason": self._unready(server, one)} for one in found]}
+        records = self._collection(
+            server, _kubernetes_client.CONFIG_MAPS.path(namespace=_addons.NAMESPACE), query={"labelSelector": _addons.LABEL}
+        )
+        return {
+            "addon_records": [one["metadata"]["labels"][_addons.LABEL] for one in records],
+            "addons": [{"kind": one["kind"], "name": one["metadata"]["name"], "reason": self._unready(server, one)} for one in found],
+        }
 
     def _unready(self, server: _kubernetes_client.Client, workload: Mapping[str, Any]) -> str:
         state = _readiness.readiness(workload)

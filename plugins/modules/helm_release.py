@@ -32,6 +32,10 @@ options:
     description: In check mode, whether the run would first create objects that the chart may need.
     type: bool
     default: false
+  after_removals:
+    description: Whether the run first deletes objects, whose names the chart may need.
+    type: bool
+    default: false
   chart:
     description: The keys of the row that describe the chart. With O(state=absent), only C(release) and C(namespace).
     type: dict
@@ -56,9 +60,9 @@ options:
     description: The directory of the inventory, where relative paths begin. The default is that of the playbook.
     type: path
   state:
-    description: V(fetched) downloads, pins and renders the chart, and does not change the cluster.
+    description: V(fetched) downloads, pins and renders the chart, and does not change the cluster. V(removable) only refuses what V(absent) would.
     type: str
-    choices: [absent, fetched, present]
+    choices: [absent, fetched, present, removable]
     default: present
   wait:
     description: Whether to wait until the objects are ready, or gone.

@@ -91,6 +91,17 @@ options:
       - Internal. In check mode, whether earlier steps would create kinds or namespaces. An object that needs a missing one is then new, and no error.
     type: bool
     default: false
+  shared:
+    description:
+      - Internal. Names of CustomResourceDefinitions that stay as they are if somebody else has installed them.
+    type: list
+    elements: str
+    default: []
+  lost_nodes:
+    description:
+      - Internal. Whether a Deployment or DaemonSet may lack one pod for each node that no longer reports. The module then warns.
+    type: bool
+    default: false
   documents:
     description:
       - All objects from O(objects), O(templates), O(text) and O(files). Set by the action plugin.
@@ -166,7 +177,7 @@ executions:
 import functools
 import json
 import time
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
@@ -193,6 +204,8 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     "field_manager": {"type": "str", "default": "quorate"},
     "record": {"type": "str"},
     "after_changes": {"type": "bool", "default": False},
+    "shared": {"type": "list", "elements": "str", "default": []},
+    "lost_nodes": {"type": "bool", "default": False},
     # Some objects can be secret, so none of them is logged.
     "documents": {"type": "json", "no_log": True},
 }
@@ -209,8 +222,12 @@ WAIT_POLL_SECONDS = 0.25
 class Manifests:
     """Objects in a cluster."""
 
-    def __init__(self, client: _client.Client, *, manager: str, objects: list[dict[str, Any]]) -> None:
+    def __init__(
+        self, client: _client.Client, *, manager: str, objects: list[dict[str, Any]], shared: Collection[str] = (), lost_nodes: bool = False
+    ) -> None:
         self._client = client
+        self._shared, self._lost_nodes = shared, lost_nodes
+        self.warnings: dict[_manifests_plan.Identity, str] = {}
         self._manager = manager
         self._objects = _manifests_plan.in_order(map(_manifests_plan.without_origin, _manifests_plan.checked(objects)))
         self._defined = _manifests_plan.defined_kinds(self._objects)
@@ -277,19 +294,29 @@ class Manifests:
             if live is not None:
                 self._live[step.identity] = live
             state = _readiness.deletion_status(live) if is_deleted else _readiness.readiness(live or {})
-            if not state.ready:
+            if not state.ready and self._lost_nodes and live and _readiness.lacking_pods(live) <= self._not_ready_nodes:
+                self.warnings[step.identity] = f"{state.reason}. The run goes on, because nodes are NotReady."
+            elif not state.ready:
                 causes.append(f"{step.identity}: " + "; ".join([state.reason, *_readiness.pod_problems(self._pods(live))]))
                 terminal = terminal or state.terminal
         return _manifests_plan.Pending(tuple(causes), terminal)
+
+    @functools.cached_property
+    def _not_ready_nodes(self) -> int:
+        nodes = (node for page in _client.pages(self._client, _client.NODES.path(), size=500) for node in page["items"])
+        return sum(_readiness.condition(node, "Ready").get("status") == "Unknown" for node in nodes)
 
     def _plan_one(self, wanted: Mapping[str, Any], new_namespaces: set[str]) -> _manifests_plan.ObjectStep:
         name = _manifests_plan.identity(wanted)
         live = result = None
         if self._client.resource(name.api_version, name.kind) and name.namespace not in new_namespaces:
             live = self._client.get(self._path(name))
-            result = self._dry_run(name, wanted)
             if live is not None:
                 self._live[name] = live
+                if name.name in self._shared and not _manifests_plan.owned_fields(live, self._manager):
+                    self.warnings[name] = "somebody else has installed it, so it stays as it is."
+                    return _manifests_plan.ObjectStep(name, _manifests_plan.UNCHANGED)
+            result = self._dry_run(name, wanted)
         return _manifests_plan.plan_present(wanted, live=live, result=result, manager=self._manager)
 
     def _dry_run(self, name: _manifests_plan.Identity, wanted: Mapping[str, Any]) -> Optional[dict[str, Any]]:
@@ -365,7 +392,9 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     objects = json.loads(parameters["documents"] or "[]")
     client = _client.client_of(parameters)
     present = parameters["state"] == "present"
-    manifests = Manifests(client, manager=parameters["field_manager"], objects=objects)
+    manifests = Manifests(
+        client, manager=parameters["field_manager"], objects=objects, shared=parameters["shared"], lost_nodes=parameters["lost_nodes"]
+    )
     if check_mode and not client.reachable():
         steps = _manifests_plan.plan_without_server(objects, present=present)
         return {**_manifests_plan.report(steps), "msg": f"No API server answers at {parameters['server']} yet: everything is new."}
@@ -385,6 +414,7 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
         "waiting": list(pending.causes),
         "warnings": [functools.reduce(_object_text.without_secrets, objects, warning) for warning in client.warnings],
     }
+    result["warnings"] += [f"{name}: {text}" for name, text in manifests.warnings.items()]
     if pending.causes and (last or pending.terminal):
         result["failed"] = True
         result["msg"] = _manifests_plan.waiting_failed(pending, present=present, seconds=parameters["wait_timeout"])

@@ -46,7 +46,7 @@ CASES = {
         "masters=1 remote pool; bert: copy anna; anna: update; anna: upgrade --limit=masters; bert: site", 0, long=True
     ),
     "add_on_of_a_colleague": Case(
-        f"{LOCAL}; anna: set addon=a,b; anna: site killed=m1:3; bert: site; bert: set addon=b,c; bert: rotate_keys; anna: site; "
+        f"{LOCAL}; anna: set addon=a,b; anna: site killed=m1:3; bert: site; bert: set addon=b,c; bert: restore restore_snapshot=last; anna: site; "
         "anna: set addon=none; anna: site addons_remove=shop",
         0,
         long=True,

@@ -25,7 +25,7 @@ CONVERGING = ("site", "upgrade", "restore", "rotate_ca", "rotate_keys", "remove"
 """After these playbooks, the hosts of the run are as the inventory says."""
 CHANGING_KEYS = ("restore", "rotate_ca", "rotate_keys")
 PRUNING = ("site", "upgrade")
-"""The others warn of objects that have left the inventory, and leave them to these."""
+"""The others warn of add-ons that differ from the inventory, and leave them to these."""
 REMOTE = "the remote"
 NO_SPACE = "No space left on device"
 
@@ -144,7 +144,7 @@ class Oracle:
         """The preview that has to be empty now. A run of site without changes is its own preview."""
         if not step.is_run or not Run(step, outcome, before, after).has_converged or (step.verb == "site" and not _changed(outcome)):
             return None
-        if step.verb not in PRUNING and "addons_remove=" in outcome.output:
+        if step.verb not in PRUNING and "leaves them to site" in " ".join(outcome.output.split()):
             return None
         return Step(
             step.subject, "site", ("--check", *(word for word in step.words if word.startswith(("--limit=", "cluster_lost_hosts="))))

@@ -18,7 +18,7 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model, _request
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._authority import AuthorityStore
-from lab import paths, platform
+from lab import helm, paths, platform
 from lab.cloud import Cloud
 from lab.podman import Lab
 from tests.cluster.api import connect
@@ -158,6 +158,8 @@ def test_site_builds_the_cluster(inventory, variables, assert_events_are_separat
     REMOTE.mkdir()
     shutil.copytree(inventory, FIRST_CONTROL_NODE)
     set_token_version(FIRST_CONTROL_NODE, 1)
+    with edit(FIRST_CONTROL_NODE / SETTINGS) as settings:
+        settings["addons_extra"]["note"] = {"objects": [{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "note"}}]}
     run(FIRST_CONTROL_NODE, "site")
     api = first_api()
     assert api.host == variables["m1"]["cluster_api_virtual_address"]
@@ -192,14 +194,16 @@ def test_backup_passes_the_drill(hosts):
     assert [name for name in MASTERS if hosts[name].file("/var/lib/quorate/drill").exists] == []
 
 
-def test_approved_plan_replaces_the_token(first_token, tmp_path):
+def test_approved_plan_replaces_the_token_and_an_add_on(inventory, first_token, tmp_path):
     holder, plan = first_token(first_api()), tmp_path / "plan.json"
-    set_token_version(FIRST_CONTROL_NODE, 2)
+    helm.install(paths.cache())
+    shutil.copy(inventory / SETTINGS, FIRST_CONTROL_NODE / SETTINGS)
     run(FIRST_CONTROL_NODE, "site", "--check", "-e", f"cluster_plan_json={plan}")
     assert json.loads(plan.read_text(encoding="utf-8"))["result"] == "drift"
     assert status_of(holder) == 200
     run(FIRST_CONTROL_NODE, "site", "-e", f"cluster_plan_approved={plan}")
     assert status_of(holder) == 401
+    assert first_api().get(f"{CONFIG_MAPS}/note")["data"] == {"text": "from the chart"}
 
 
 def test_rotation_keeps_the_api_and_ends_with_a_backup(available, assert_secret_has_current_key):
@@ -240,6 +244,11 @@ def has_lower_token_version(folder):
     set_token_version(folder, 1)
 
 
+def lacks_the_chart(folder):
+    with edit(folder / SETTINGS) as settings:
+        del settings["addons_extra"]
+
+
 def is_current(_folder):
     pass
 
@@ -248,6 +257,7 @@ def is_current(_folder):
     ("change", "command", "reason"),
     [
         pytest.param(lacks_masters, ("site",), "lacks masters and etcd members that are running", id="site without two masters"),
+        pytest.param(lacks_the_chart, ("site",), "addons_remove=note", id="site without the chart"),
         pytest.param(has_old_keys, ("site", "--limit", WORKER), "is older than the cluster", id="old keys with a limit"),
         pytest.param(has_old_keys, ("backup",), "is older than the cluster", id="backup of old keys"),
         pytest.param(
@@ -304,7 +314,9 @@ def test_snapshot_from_before_the_rotation_brings_no_old_key_or_token_back(
     inventory, api, hosts, first_token, current_key, assert_secret_has_current_key
 ):
     rotated_key = current_key(inventory)
-    run(inventory, "restore", "-e", f"restore_snapshot={snapshots()[0]}", *CONFIRMED)
+    restore = assert_ok(run_playbook("restore", "-e", f"restore_snapshot={snapshots()[0]}", *CONFIRMED, inventory=inventory))
+    # The snapshot is from before the chart.
+    assert (restore.output.count("[WARNING]"), "leaves them to site: note" in restore.flat_output) == (1, True), restore.last_lines
     assert api.request(f"{CONFIG_MAPS}/between-the-backups").status == 404
     assert current_key(inventory) == rotated_key
     assert_secret_has_current_key(api, inventory)

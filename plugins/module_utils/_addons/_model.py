@@ -37,6 +37,7 @@ class Record:
         needs: the add-ons that are removed after it.
         prune: whether its objects and releases are deleted when it leaves.
         origin: the checkout that had all of this in its inventory, as MACHINE:DIRECTORY. Empty if none is known.
+        version: that of its chart, if the inventory names one.
     """
 
     objects: tuple[Identity, ...] = ()
@@ -45,6 +46,7 @@ class Record:
     needs: tuple[str, ...] = ()
     prune: bool = True
     origin: str = dataclasses.field(default="", compare=False)
+    version: str = ""
 
 
 def text_of(record: Record) -> str:
@@ -62,6 +64,7 @@ def parse(text: str) -> Optional[Record]:
             needs=tuple(map(str, data["needs"])),
             prune=data["prune"] is True,
             origin=str(data["origin"]),
+            version=str(data["version"]),
         )
     except (KeyError, TypeError, ValueError, RecursionError):
         return None

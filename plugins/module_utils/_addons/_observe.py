@@ -62,6 +62,8 @@ def problem(sign: _model.Sign, live: Optional[dict[str, Any]]) -> str:
     """Why an object is not healthy; empty if it is."""
     if live is None:
         return MISSING
+    if (sign.identity.api_version, sign.identity.kind, (live.get("spec") or {}).get("type")) == ("v1", "Service", "LoadBalancer"):
+        return "" if live["status"]["loadBalancer"].get("ingress") else "it has no address; its Events say why"
     if not sign.condition:
         return _readiness.readiness(live).reason
     entry, generation = _readiness.condition(live, sign.condition), live["metadata"].get("generation", 0)

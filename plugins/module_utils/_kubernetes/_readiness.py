@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 import datetime
+import math
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, Optional
 
@@ -97,6 +98,20 @@ def condition_problem(thing: Mapping[str, Any], name: str, *, since: float = 0, 
 def is_unavailable(thing: Mapping[str, Any]) -> bool:
     """Whether an object reports that it is not available, for example a Deployment whose pods do not run."""
     return condition(thing, "Available").get("status") == "False"
+
+
+def lacking_pods(thing: Mapping[str, Any]) -> float:
+    """How many pods of a Deployment or DaemonSet are not available in the newest version. Infinite if none is, and for other kinds."""
+    status = _status(thing)
+    if thing["kind"] == "DaemonSet":
+        wanted = status.get("desiredNumberScheduled", 0)
+        good = status.get("numberAvailable", 0) - (status.get("currentNumberScheduled", 0) - status.get("updatedNumberScheduled", 0))
+    elif thing["kind"] == "Deployment":
+        wanted = _replicas(thing)
+        good = status.get("availableReplicas", 0) - (status.get("replicas", 0) - status.get("updatedReplicas", 0))
+    else:
+        return math.inf
+    return wanted - good if _observed(thing) and 0 < good < wanted else math.inf
 
 
 def explanation(entry: Mapping[str, Any], *, absent: str) -> str:

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
@@ -30,11 +30,20 @@ class Cluster:
     def __init__(self, action: _base.Action, task_vars: dict[str, Any], variables: _wanted.Variables) -> None:
         self._action, self._task_vars, self._variables = action, task_vars, variables
         self._is_check = bool(action._task.check_mode)
-        self._may_have_new_kinds = False
+        self._may_have_new_kinds = self._has_removed = False
+        self._changed: dict[str, list[Manifest]] = {}
         self.result: dict[str, Any] = {"changed": False, "diff": []}
 
     def observe(self) -> Addons | None:
         return _observation.returned(self._on_master("addon_records", {})).get("addons")
+
+    def fetch(self, rows: Iterable[Addon], removals: Sequence[_plan.Removal]) -> None:
+        """Refuse now what Helm would refuse later."""
+        self._has_removed = any(one.is_early for one in removals)
+        for removal in removals:
+            self._uninstall(removal, state="removable")
+        for row in (row for row in rows if row.chart):
+            self._release(row, state="fetched")
 
     def record(self, records: Mapping[str, _model.Record]) -> None:
         if records and not self._is_check:
@@ -43,9 +52,8 @@ class Cluster:
             self._note(name, one)
 
     def remove(self, removal: _plan.Removal, *, applied: Iterable[Identity]) -> None:
-        for release in removal.releases:
-            namespace, _slash, name = release.partition("/")
-            self.release(Addon(removal.name, chart={"namespace": namespace, "release": name}), state="absent")
+        self._has_removed = True
+        self._uninstall(removal, state="absent")
         names = {(one.kind, one.name) for one in removal.objects}
         arguments = {
             "delete": [*map(dataclasses.asdict, removal.objects)],
@@ -55,28 +63,45 @@ class Cluster:
         self._on_master("addon_records", arguments, row=Addon(removal.name))
         self._note(removal.name, removal.record)
 
-    def define(self, objects: list[Manifest]) -> None:
-        self._may_have_new_kinds |= self.apply(objects, record="definitions")
+    def define(self, objects: list[Manifest], *, shared: Sequence[str]) -> None:
+        self._may_have_new_kinds |= self.apply(objects, record="definitions", shared=shared)
 
     def install(self, row: Addon, objects: list[Manifest], *, is_healthy: bool) -> None:
         """C(is_healthy) is what the observation says about its signs of health."""
-        # Masters have always known the objects of CoreDNS under the second name.
-        record = f"addon {row.name}" if row.is_recorded else "addons"
-        changed = self.release(row, state="present") if row.chart else self.apply(objects, record=record, row=row)
+        changed = self._install_chart(row) if row.chart else self._install_objects(row, objects)
         # Charts and operators bring kinds and namespaces that only a real run creates.
         self._may_have_new_kinds |= changed and not row.template
         if row.health and row.wait and not self._is_check and (changed or not is_healthy):
             self._on_master("addon_records", {"healthy": row.name}, row=row)
 
-    def apply(self, objects: list[Manifest], *, record: str, row: Addon | None = None) -> bool:
-        """Whether something has changed."""
-        arguments = {"objects": objects, "record": record, "wait": bool(row and row.wait), **self._after_changes()}
+    def apply(self, objects: list[Manifest], *, row: Addon | None = None, **options: Any) -> bool:
+        """Whether something has changed. The C(options) are those of the module manifests."""
+        arguments = {"objects": objects, "wait": bool(row and row.wait), **self._after_changes(), **options}
         return bool(objects and self._on_master("manifests", arguments, row=row).get("changed"))
 
-    def release(self, row: Addon, *, state: str) -> bool:
-        """Likewise."""
+    def _install_objects(self, row: Addon, objects: list[Manifest]) -> bool:
+        # Masters have always known the objects of CoreDNS under the second name.
+        record = f"addon {row.name}" if row.is_recorded else "addons"
+        if (changed := self.apply(objects, row=row, record=record, lost_nodes=row.is_recorded)) and row.manifests:
+            self._changed[record] = objects
+        return changed
+
+    def _install_chart(self, row: Addon) -> bool:
+        changed = self._release(row, state="present")
+        # Helm deletes an object that has left the chart, also if an earlier add-on has just taken it over.
+        for record, objects in self._changed.items() if changed and not self._is_check else ():
+            self.apply(objects, record=record)
+        return changed
+
+    def _uninstall(self, removal: _plan.Removal, *, state: str) -> None:
+        for release in removal.releases:
+            namespace, _slash, name = release.partition("/")
+            self._release(Addon(removal.name, chart={"namespace": namespace, "release": name}), state=state)
+
+    def _release(self, row: Addon, *, state: str) -> bool:
         where = {"relative_to": self._variables.directory, "helm": self._variables["addons_helm"]}
-        arguments = {"name": row.name, "chart": dict(row.chart), "state": state, "wait": row.wait, **where, **self._after_changes()}
+        earlier = {**self._after_changes(), "after_removals": self._has_removed}
+        arguments = {"name": row.name, "chart": dict(row.chart), "state": state, "wait": row.wait, **where, **earlier}
         return bool(self._perform("helm_release", arguments, row=row).get("changed"))
 
     def _after_changes(self) -> dict[str, bool]:

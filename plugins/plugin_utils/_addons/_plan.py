@@ -9,6 +9,7 @@ A record lists an object before it is applied, and until it is deleted. So no in
 from __future__ import annotations
 
 import dataclasses
+import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import KEPT, Record
@@ -22,21 +23,29 @@ SHOWN = 5
 
 @dataclasses.dataclass(frozen=True)
 class Removal:
-    """What an add-on no longer has. C(record) is its record afterwards; None if the add-on has left."""
+    """What an add-on no longer has.
+
+    Attributes:
+        name: the add-on.
+        objects: those to delete.
+        releases: those to uninstall.
+        record: its record afterwards; None if the add-on has left.
+        origin: that of its record so far.
+        version: that of its chart, if the inventory has a lower one.
+        is_early: whether it comes before all that the run applies. Otherwise it comes last.
+    """
 
     name: str
     objects: tuple[Identity, ...]
     releases: tuple[str, ...]
     record: Record | None
     origin: str = ""
-
-    @property
-    def is_early(self) -> bool:
-        """What replaces an add-on or a release may need its names and ports. Single objects are deleted once their successors run."""
-        return not self.record or bool(self.releases or self.record.releases)
+    version: str = ""
+    is_early: bool = False
 
     def __str__(self) -> str:
-        things = [*(f"the release {one}" for one in self.releases), *map(str, self.objects)]
+        things = [f"the newer version {self.version} of its chart"] * bool(self.version)
+        things += [*(f"the release {one}" for one in self.releases), *map(str, self.objects)]
         more = f" and {len(things) - SHOWN} more" if len(things) > SHOWN else ""
         origin = f" (applied from {one_line(self.origin)})" if self.origin else ""
         return f"{show_name(self.name)}{origin}: {one_line(', '.join(things[:SHOWN]))}{more}"
@@ -49,11 +58,12 @@ class Plan:
     records: Mapping[str, Record]
     removals: Sequence[Removal]
     withheld: Sequence[Removal]
+    left_alone: Sequence[str] = ()  # add-ons that differ, but that this playbook does not change
 
 
 def record_of(row: Addon, objects: Iterable[Identity], *, origin: str) -> Record:
     deletable = _sorted(one for one in objects if one.kind not in KEPT)
-    return Record(deletable, _rows.releases(row), row.health, row.needs, row.prune, origin)
+    return Record(deletable, _rows.releases(row), row.health, row.needs, row.prune, origin, str(row.chart.get("version", "")))
 
 
 def _sorted(objects: Iterable[Identity]) -> tuple[Identity, ...]:
@@ -65,6 +75,7 @@ def plan(wanted: Mapping[str, Record], recorded: Mapping[str, Record], *, applie
     objects, releases = {one.key for one in applied}, {one for record in wanted.values() for one in record.releases}
     records, removals, withheld = dict(wanted), list[Removal](), list[Removal]()
     charts = {name for name, record in recorded.items() if record.releases}
+    leaving = {name for name, old in recorded.items() if name not in wanted or not releases.issuperset(old.releases)}
     for name in reversed(_rows.order({name: record.needs for name, record in recorded.items()}, charts=charts)):
         old, new = recorded[name], wanted.get(name)
         prunes = (new or old).prune
@@ -74,11 +85,14 @@ def plan(wanted: Mapping[str, Record], recorded: Mapping[str, Record], *, applie
             releases=tuple(one for one in old.releases if prunes and one not in releases),
             record=new,
             origin=old.origin,
+            version=old.version if new and [] < _numbers(new.version) < _numbers(old.version) else "",
+            # A successor may need its names and ports, and a finalizer its controller. Other objects serve until their successors run.
+            is_early=not new or bool(new.releases) or not leaving.isdisjoint((name, *old.needs)),
         )
         deletes = bool(removal.objects or removal.releases)
         if name in allowed and (deletes or not new):
             removals.append(removal)
-        elif deletes:
+        elif name not in allowed and (deletes or removal.version):
             withheld.append(removal)
         if new and deletes:
             # If each checkout has something that the other lacks, neither may delete without a confirmation.
@@ -92,6 +106,18 @@ def plan(wanted: Mapping[str, Record], recorded: Mapping[str, Record], *, applie
             # All that it had belongs to others now.
             removals.append(removal)
     return Plan({name: record for name, record in records.items() if record != recorded.get(name)}, removals, withheld)
+
+
+def _numbers(version: str) -> list[int]:
+    return [*map(int, re.findall(r"\d{1,20}", version)[:3])]
+
+
+def of_built_in(wanted: Mapping[str, Record], recorded: Mapping[str, Record], *, applied: Iterable[Identity]) -> Plan:
+    """For playbooks without a preview. They delete nothing, and no application may hold up a restore or a rotation."""
+    whole = plan(wanted, recorded, applied=applied, allowed=())
+    records = {name: record for name, record in whole.records.items() if name in BUILT_IN}
+    others = {*(whole.records.keys() - records.keys()), *(one.name for one in (*whole.removals, *whole.withheld))}
+    return Plan(records, (), (), left_alone=sorted(others))
 
 
 def own(recorded: Mapping[str, Record], *, origin: str) -> set[str]:
@@ -110,6 +136,6 @@ def explanation(withheld: Sequence[Removal]) -> str:
         [
             "The cluster has add-ons, or parts of them, that this inventory lacks:",
             *(f"  {one}" for one in withheld),
-            f"If this checkout is outdated, update it. To delete them, run site with -e addons_remove={names}; --check --diff previews that.",
+            f"If this checkout is outdated, update it. To give them up, run site with -e addons_remove={names}; --check --diff previews that.",
         ]
     )

@@ -35,13 +35,23 @@ class Wanted:
     objects: Mapping[str, list[Manifest]]
     others: list[Manifest]
 
+    @property
+    def of_upstream(self) -> list[str]:
+        """The definitions that come with the add-ons of the collection. A CNI or a service mesh may have installed other versions."""
+        packages = {name for row in self.rows for name in row.definitions}
+        return [identity(one).name for one in self.definitions if one.place.partition(",")[0] in packages]
+
 
 def arranged(rows: Sequence[Addon], objects: Mapping[str, list[Manifest]], others: list[Manifest]) -> Wanted:
-    """Put definitions and namespaces first. Of two with the same name, the later one counts."""
+    """Put definitions and namespaces first. Of two with the same name, the later one counts, with the labels of both."""
     if not any(row.definitions or row.manifests or row.chart for row in rows):
         # Nothing needs them earlier, so the API server checks them together with the other objects.
         return Wanted([], rows, objects, others)
-    shared = {identity(one).key: one for things in (*objects.values(), others) for one in things if one["kind"] in SHARED}
+    shared: dict[tuple[str, ...], Manifest] = {}
+    for one in (one for things in (*objects.values(), others) for one in things if one["kind"] in SHARED):
+        if labels := shared.get(identity(one).key, one)["metadata"].get("labels"):
+            one["metadata"]["labels"] = {**labels, **(one["metadata"].get("labels") or {})}
+        shared[identity(one).key] = one
     return Wanted([*shared.values()], rows, {name: _own(things) for name, things in objects.items()}, _own(others))
 
 

@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._helm i
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._history import History
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import Chart
 
+_NOT_OWNED = "exists and cannot be imported"
 _UNKNOWN_KIND, _OTHER_VERSION = "no matches for kind", "chart requires kubeVersion"
 _OF_TEMPLATE = ("execution error at", "nil pointer", "error calling")
 
@@ -57,15 +58,20 @@ class Rendering:
     postponed: str = ""
 
 
-def render(wanted: Wanted, *, helm: Helm, cluster: Cluster | None, history: History, kubernetes: str, is_early: bool) -> Rendering:
-    """C(is_early) says that the run may change the cluster before it comes to this release. C(kubernetes) is its version then."""
+def render(
+    wanted: Wanted, *, helm: Helm, cluster: Cluster | None, history: History, kubernetes: str, is_early: bool, replaces: bool = False
+) -> Rendering:
+    """C(is_early) says that the run may change the cluster before it comes to this release. C(kubernetes) is its version then.
+
+    With C(replaces), the run first deletes objects of others that may have the same names.
+    """
     refusal = None
     try:
         if cluster:
             try:
                 return _sorted(_with_cluster(wanted, helm, history), history)
             except HelmError as error:
-                if _UNKNOWN_KIND not in str(error) and _OTHER_VERSION not in str(error):
+                if _UNKNOWN_KIND not in str(error) and _OTHER_VERSION not in str(error) and not (replaces and _NOT_OWNED in str(error)):
                     raise
                 refusal = error
         words = [*wanted.command("template"), f"--kube-version={kubernetes}", *(["--include-crds"] if history.action == "install" else [])]

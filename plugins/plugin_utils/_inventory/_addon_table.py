@@ -66,7 +66,10 @@ _ROWS = (
         "addons_ingress_template",
         definitions=("gateway_api",),
         # Not the Gateway, whose certificate may come with the objects of the user.
-        health=(Sign(Identity("gateway.networking.k8s.io/v1", "GatewayClass", "", "traefik"), "Accepted"),),
+        health=(
+            Sign(Identity("gateway.networking.k8s.io/v1", "GatewayClass", "", "traefik"), "Accepted"),
+            Sign(Identity("v1", "Service", "kube-system", "traefik")),
+        ),
     ),
 )
 BUILT_IN: Mapping[str, Addon] = {row.name: row for row in _ROWS}
@@ -80,5 +83,5 @@ def is_enabled(row: Any) -> bool:
 def recorded(inventory: Inventory) -> list[str]:
     """The add-ons of an inventory that have a record."""
     master = inventory.masters[0]
-    built_in = [row.name for row in _ROWS if row.is_recorded and inventory.of(master, row.switch, False)]
+    built_in = [row.name for row in _ROWS if row.is_recorded and any(inventory.of(one, row.switch, False) for one in inventory.masters)]
     return [*built_in, *(str(name) for name, row in inventory.of(master, EXTRA, {}).items() if is_enabled(row))]

@@ -26,7 +26,7 @@ class Playbook:
     drains: bool = False  # whether upgrade_drain decides about drains, and not workers_drain
     leaves_out: bool = False  # whether it goes on without a few workers that fail
     renews_pods: bool = False  # whether it replaces outdated pods, on the nodes that it may drain
-    prunes: bool = False  # whether it deletes what has left the add-ons of the inventory
+    manages_addons: bool = False  # whether it applies addons_extra, and deletes add-ons
     upgrades: bool = False  # whether packages that the inventory does not name get newer defaults
     keeps_etcd: bool = False  # whether the members of etcd stay as they are
     replaces_etcd: bool = False  # whether it replaces their data

@@ -217,6 +217,7 @@ class Api:
         servers: the API servers by host.
         nodes: the nodes, by their name in the inventory if they have one.
         addons: the workloads of the namespace kube-system.
+        addon_records: the add-ons that have a record.
         unread: what could not be read, and why.
         symptoms: the answer to each question to the cluster. Nodes have their names of the inventory.
     """
@@ -225,6 +226,7 @@ class Api:
     servers: Mapping[str, Server] = dataclasses.field(default_factory=dict)
     nodes: Mapping[str, Node] = dataclasses.field(default_factory=dict)
     addons: tuple[Addon, ...] = ()
+    addon_records: tuple[str, ...] = ()
     unread: tuple[str, ...] = ()
     symptoms: Mapping[str, _symptoms_model.Answer] = dataclasses.field(default_factory=dict)
 
@@ -454,6 +456,7 @@ def api(result: Any, *, hosts: Mapping[str, str]) -> Api:
         symptoms={question: _answer(_mapping(result.get("symptoms")).get(question), hosts=hosts) for question in asked},
         nodes={hosts.get(name, name): _node(one) for one in _entries(result.get("nodes")) if (name := name_of(one.get("name")))},
         addons=tuple(_addon(one) for one in _entries(result.get("addons"))),
+        addon_records=tuple(map(text, result["addon_records"])) if isinstance(result.get("addon_records"), list) else (),
         unread=tuple(map(text, result["unread"])) if isinstance(result.get("unread"), list) else (),
     )
 

@@ -34,6 +34,10 @@ def addons(facts: Facts) -> Iterator[Finding]:
             yield Finding(BROKEN, category_of(addon.name), f"{addon.name} is not ready: {addon.reason}", command)
     if facts.settings.coredns and facts.api.complete and not any(category_of(addon.name) == DNS for addon in facts.api.addons):
         yield Finding(BROKEN, DNS, "there is no Deployment coredns", playbook(facts, "site"))
+    # Until the next site, an add-on of an earlier version has only its Deployment.
+    installed = {*facts.api.addon_records, *(addon.name for addon in facts.api.addons)}
+    if facts.api.complete and (missing := set(facts.topology.get("addons", ())) - installed):
+        yield Finding(WARNING, ADDONS, f"in the inventory, but not installed: {show_hosts(missing)}", playbook(facts, "site"))
     reported = {(addon.kind.lower(), "kube-system", addon.name) for addon in facts.api.addons if addon.reason}
     for one in _symptoms.of(facts, _symptoms_model.ADDONS):
         if (one.kind, one.namespace, one.name) not in reported:

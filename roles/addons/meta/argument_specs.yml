@@ -242,7 +242,7 @@ argument_specs:
         default: {}
       addons_remove:
         description:
-          - Names of add-ons whose objects a run may delete, although another checkout has applied them. Set it for one run, with C(-e).
+          - Names of add-ons that a run may delete, reduce or downgrade, although another checkout has applied them. Set it for one run, with C(-e).
         type: list
         elements: str
         default: []

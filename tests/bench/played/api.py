@@ -247,6 +247,7 @@ class Server(Member):
             "servers": servers,
             "leaders": dict.fromkeys(("kube-controller-manager", "kube-scheduler"), leader) if leader else {},
             "addons": [{"kind": "Deployment", "name": "coredns", "reason": ""}] if leader else [],
+            "addon_records": [*self.other(leader)._below(ADDONS)] if leader else [],
             "unread": [] if leader else ["nodes: no API server is ready"],
             **{name: [] for name in ("deprecated", "webhooks", "blocked_pods")},
         }

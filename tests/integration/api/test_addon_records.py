@@ -8,6 +8,7 @@ import json
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._client import KubernetesError
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import identity
 
 
@@ -20,7 +21,7 @@ def names(*things):
 
 
 def apply(cluster, *things):
-    assert not cluster.run_module("manifests", documents=json.dumps(things)).get("failed")
+    assert not cluster.run_module("manifests", objects=things).get("failed")
 
 
 def record(cluster, name, **fields):
@@ -62,6 +63,31 @@ def test_finalizer_keeps_the_record_and_what_its_controller_needs(cluster):
     assert cluster.get("serviceaccount", "controller") is None
 
 
+def test_shared_definition_of_somebody_else_stays(cluster):
+    def definition(description):
+        version = {
+            "name": "v1",
+            "served": True,
+            "storage": True,
+            "schema": {"openAPIV3Schema": {"type": "object", "description": description}},
+        }
+        spec = {"group": "example.org", "scope": "Cluster", "names": {"kind": "Route", "plural": "routes"}, "versions": [version]}
+        return thing("CustomResourceDefinition", "routes.example.org", "apiextensions.k8s.io/v1", spec=spec)
+
+    cluster.create(definition("theirs"))
+    ours = [definition("ours")]
+    assert not cluster.run_module("manifests", objects=ours, shared=["routes.example.org"])["changed"]
+    assert cluster.run_module("manifests", objects=ours)["changed"]
+
+
+def test_load_balancer_needs_an_address(cluster):
+    apply(cluster, service := thing("Service", "pending", spec={"type": "LoadBalancer", "ports": [{"port": 80}]}))
+    record(cluster, "address", health=(_model.Sign(identity(service)),))
+    assert "it has no address" in cluster.run_module("addon_records", healthy="address", wait_timeout=1)["msg"]
+    cluster.patch("/api/v1/namespaces/default/services/pending/status", {"status": {"loadBalancer": {"ingress": [{"ip": "192.0.2.1"}]}}})
+    assert not cluster.run_module("addon_records", healthy="address").get("failed")
+
+
 def symptoms(cluster, addon):
     answer = cluster.run_module("cluster_info", servers={"m1": cluster.server}, gather=[], symptoms=True)["symptoms"]["addons"]
     assert not answer["failure"]
@@ -90,8 +116,10 @@ def test_health_is_awaited_and_reported(cluster):
     cluster.kubectl("delete", "node", "sign")
 
 
-@pytest.mark.parametrize(("check_mode", "after_changes", "fails"), [(True, True, False), (True, False, True), (False, True, True)])
-def test_preview_accepts_what_earlier_add_ons_would_create(cluster, check_mode, after_changes, fails):
+def test_only_a_preview_accepts_what_earlier_add_ons_would_create(cluster):
     things = [thing("Issuer", "a", "example.com/v1"), thing("ConfigMap", "a", metadata={"namespace": "not-yet"})]
-    result = cluster.run_module("manifests", check_mode=check_mode, after_changes=after_changes, documents=json.dumps(things))
-    assert (bool(result.get("failed")), [one["action"] for one in result.get("objects", ())]) == (fails, [] if fails else ["created"] * 2)
+    result = cluster.run_module("manifests", check_mode=True, after_changes=True, objects=things)
+    assert [one["action"] for one in result["objects"]] == ["created"] * 2
+    for option in ("check_mode", "after_changes"):
+        with pytest.raises(KubernetesError, match=r"not-yet.*knows no kind Issuer"):
+            cluster.run_module("manifests", objects=things, **{option: True})

@@ -15,3 +15,10 @@ cluster_pools:
     architectures: ["{{ lookup('ansible.builtin.pipe', 'dpkg --print-architecture') }}"]
     # The cluster is built with version 1.
     token_version: 2
+
+# The cluster is built with a manifest in place of the chart. The scenario applications has add-ons with pods.
+addons_helm: ~/.cache/quorate/lab/helm/helm
+addons_extra:
+  note:
+    chart: "{{ lookup('ansible.builtin.env', 'MOLECULE_SCENARIO_DIRECTORY') }}/chart"
+    values: {text: from the chart}

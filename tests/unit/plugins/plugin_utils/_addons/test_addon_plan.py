@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import math
+
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import Record
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import Identity
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _plan, _wanted
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import Addon
@@ -70,11 +73,55 @@ def test_release_is_uninstalled_first_unless_another_add_on_has_it(wanted, unins
     assert [(one.releases, one.is_early) for one in plan(wanted, {"x": Record(releases=("a/x",))}).removals] == [(uninstalled, True)]
 
 
+def test_object_leaves_before_its_operator():
+    recorded = {"app": Record((A, B), needs=("operator",)), "operator": Record(releases=("a/b",))}
+    assert [(one.name, one.is_early) for one in plan({"app": Record((A,))}, recorded).removals] == [("app", True), ("operator", True)]
+
+
+@pytest.mark.parametrize(("version", "allowed", "withheld"), [("1.9.0", [], 1), ("1.9.0", ["x"], 0), ("v1.11.0", [], 0), ("", [], 0)])
+def test_downgrade_of_a_chart_needs_a_confirmation(version, allowed, withheld):
+    wanted, recorded = ({"x": Record(releases=("a/x",), version=one)} for one in (version, "1.10.0"))
+    found = plan(wanted, recorded, allowed=allowed)
+    assert (len(found.withheld), found.removals) == (withheld, [])
+
+
+def test_playbooks_without_a_preview_only_name_the_add_ons_of_users():
+    found = _plan.of_built_in({"new": Record((A,)), "storage": Record((C,))}, {"old": Record((B,))}, applied=[A, C])
+    assert ([*found.records], found.removals, found.left_alone) == (["storage"], (), ["new", "old"])
+
+
+def test_namespace_in_two_places_keeps_its_labels():
+    one, two = (_wanted.Manifest(apiVersion="v1", kind="Namespace", metadata={"name": "a", "labels": {key: "1"}}) for key in "xy")
+    (found,) = _wanted.arranged([Addon("x", definitions=("x",))], {"x": [one]}, [two]).definitions
+    assert found["metadata"]["labels"] == {"x": "1", "y": "1"}
+
+
+@pytest.mark.parametrize(
+    ("kind", "status", "lacking"),
+    [
+        ("Deployment", {"replicas": 2, "updatedReplicas": 2, "availableReplicas": 1}, 1),
+        ("Deployment", {"replicas": 2, "updatedReplicas": 1, "availableReplicas": 1}, math.inf),
+        ("DaemonSet", {"desiredNumberScheduled": 3, "currentNumberScheduled": 3, "updatedNumberScheduled": 3, "numberAvailable": 2}, 1),
+        (
+            "DaemonSet",
+            {"desiredNumberScheduled": 3, "currentNumberScheduled": 3, "updatedNumberScheduled": 1, "numberAvailable": 2},
+            math.inf,
+        ),
+        ("Job", {}, math.inf),
+    ],
+)
+def test_lost_node_explains_a_missing_pod_but_no_stuck_rollout(kind, status, lacking):
+    assert (
+        _readiness.lacking_pods({"kind": kind, "metadata": {}, "spec": {"replicas": 2}, "status": {"observedGeneration": 1, **status}})
+        == lacking
+    )
+
+
 def test_stored_record_opens():
     name = '{"api_version": "apps/v1", "kind": "Deployment", "name": "a", "namespace": "default"}'
     text = (
         f'{{"health": [{{"condition": "Up", "identity": {name}}}], "needs": ["y"], "objects": [{name}], '
-        '"origin": "pc:/a", "prune": true, "releases": ["a/b"]}'
+        '"origin": "pc:/a", "prune": true, "releases": ["a/b"], "version": ""}'
     )
     assert _model.parse(text) == Record((A,), ("a/b",), (_model.Sign(A, "Up"),), ("y",))
     assert _model.text_of(_model.parse(text)) == text
