@@ -92,6 +92,11 @@ Deletion = tuple[_client.ApiPath, str, ObjectStep]
 """Path and UID of an object, and its step."""
 
 
+def _is_own(live: Mapping[str, Any]) -> bool:
+    """An object that has only a name, as most ServiceAccounts do, has no field manager at all."""
+    return not live["metadata"].get("managedFields") or bool(_manifests_plan.owned_fields(live, _model.MANAGER))
+
+
 class Records:
     """The add-ons of a cluster. The methods that change it return what they still wait for at C(end)."""
 
@@ -104,7 +109,7 @@ class Records:
             resource = None if name.kind in _model.KEPT else self._resource(name)
             if resource and (resource.namespaced or dataclasses.replace(name, namespace="").key not in spared):
                 path = resource.path(name=name.name, namespace=name.namespace or "default")
-                if (live := self._client.get(path)) and _manifests_plan.owned_fields(live, _model.MANAGER):
+                if (live := self._client.get(path)) and _is_own(live):
                     yield path, live["metadata"]["uid"], _manifests_plan.plan_absent(name, live=live)
 
     def delete(self, deletions: Sequence[Deletion]) -> list[str]:

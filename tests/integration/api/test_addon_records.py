@@ -5,10 +5,7 @@ from __future__ import annotations
 import dataclasses
 import json
 
-import pytest
-
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._client import KubernetesError
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import identity
 
 
@@ -29,7 +26,7 @@ def record(cluster, name, **fields):
 
 
 def test_only_own_objects_without_data_are_deleted(cluster):
-    own, foreign = thing("Secret", "own", stringData={"a": "hunter22"}), thing("ConfigMap", "foreign")
+    own, foreign = thing("Secret", "own", stringData={"a": "hunter22"}), thing("ConfigMap", "foreign", data={"a": "theirs"})
     claim = thing("PersistentVolumeClaim", "data", spec={"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}})
     role, old = (thing("ClusterRole", name, "rbac.authorization.k8s.io/v1") for name in ("still-wanted", "old-version"))
     apply(cluster, own, claim, role, old)
@@ -121,5 +118,5 @@ def test_only_a_preview_accepts_what_earlier_add_ons_would_create(cluster):
     result = cluster.run_module("manifests", check_mode=True, after_changes=True, objects=things)
     assert [one["action"] for one in result["objects"]] == ["created"] * 2
     for option in ("check_mode", "after_changes"):
-        with pytest.raises(KubernetesError, match=r"not-yet.*knows no kind Issuer"):
-            cluster.run_module("manifests", objects=things, **{option: True})
+        result = cluster.run_module("manifests", objects=things, **{option: True})
+        assert (result["failed"], "not-yet" in result["msg"], "knows no kind Issuer" in result["msg"]) == (True, True, True)
