@@ -80,7 +80,9 @@ def test_flushed_rules_are_named_and_restored(workload, inventory, hosts, addres
 def test_selinux_has_denied_nothing_that_the_components_need(hosts):
     assert run_command(hosts["w1"], "getenforce").strip() == "Enforcing"
     assert ":haproxy_t:" in run_command(hosts["w1"], "ps -o label= -C haproxy")
-    denials = hosts["w1"].run("grep -E 'avc: +denied' /var/log/audit/audit.log").stdout.splitlines()
+    log = run_command(hosts["w1"], "grep -ahE 'avc: +denied|^type=SERVICE_START' /var/log/audit/audit.log*")
+    assert "unit=kubelet " in log, "auditd has not recorded the run"
+    denials = re.findall(r"avc: +denied.*", log)
     # haproxy tries more than it needs, such as to read the CAs of the system. So do programs of the distribution.
     assert [line for line in denials if re.search(r"scontext=\S+:(init|initrc|iptables|mount)_t:|name_(bind|connect)", line)] == []
 
