@@ -173,6 +173,7 @@ host-image: setup ## build the image of the containers
 .PHONY: integrated-binaries
 integrated-binaries: setup ## download or build the binaries for the integration tests
 	@$(LAB) binaries --only etcd kubernetes otelcol_contrib flannel cni_plugins --etcd $(TESTED_ETCD)
+	python -m lab.helm >/dev/null
 
 .PHONY: integration
 integration: integrated-binaries ## test modules with real etcd, API server and systemd
