@@ -166,7 +166,7 @@ def _cluster(page: Path, files: dict[str, str]) -> dict[str, Any]:
 
 def _brought(files: dict[str, str]) -> list[str]:
     """Manifests that the variables name by their file, and that the reader brings, such as those of a Helm chart."""
-    lists = re.findall(r"^addons\w*_files: \[(.*)\]", "".join(files.values()), re.MULTILINE)
+    lists = re.findall(r"^(?:addons\w*_| +)files: \[(.*)\]", "".join(files.values()), re.MULTILINE)
     return [f"inventory/{name}" for name in re.findall(r"\w[\w/-]*\.ya?ml", " ".join(lists))]
 
 

@@ -47,13 +47,13 @@ class Server:
     def __init__(self, *objects: tuple[str, Mapping[str, Any]]) -> None:
         self.objects = objects
 
-    def collection(self, path: str, *, query: Mapping[str, str]) -> list[dict[str, Any]]:
+    def get(self, path: str, *, query: Mapping[str, str]) -> dict[str, Any]:
         found = [
             entry
             for location, entry in self.objects
             if location == path and f"metadata.name={entry['metadata']['name']}" == query["fieldSelector"]
         ]
-        return [{key: value for key, value in entry.items() if key not in ("apiVersion", "kind")} for entry in found]
+        return {"items": [{key: value for key, value in entry.items() if key not in ("apiVersion", "kind")} for entry in found]}
 
 
 def changed(entry: Mapping[str, Any], *path: str, to: Any) -> dict[str, Any]:
