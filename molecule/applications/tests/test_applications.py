@@ -104,7 +104,7 @@ def test_preview_of_empty_hosts(reader, inventory, hosts):
     reader.do(blocks("guestbook")[0])
     add_variables_of_the_page(reader)
     run = reader.type(f"{PLAYBOOK}site --check --diff")
-    assert [name for name in ("local-path", "metallb-speaker", "traefik", "guestbook") if name not in run.output] == []
+    assert "cluster: record 5 add-ons cluster: install release guestbook/guestbook" in run.flat_output, run.last_lines
     assert [name for name, host in hosts.items() if host.file("/opt/quorate").exists] == []
     assert not (inventory / "pki").exists()
 
