@@ -104,7 +104,8 @@ def test_preview_of_empty_hosts(reader, inventory, hosts):
     reader.do(blocks("guestbook")[0])
     add_variables_of_the_page(reader)
     run = reader.type(f"{PLAYBOOK}site --check --diff")
-    assert "cluster: record 5 add-ons cluster: install release guestbook/guestbook" in run.flat_output, run.last_lines
+    assert "record add-ons metrics-server, storage, load-balancer, ingress, guestbook" in run.flat_output, run.last_lines
+    assert "install release guestbook/guestbook" in run.flat_output, run.last_lines
     assert [name for name, host in hosts.items() if host.file("/opt/quorate").exists] == []
     assert not (inventory / "pki").exists()
 
@@ -161,11 +162,13 @@ def test_add_ons_lack_no_permission(kubectl):
         assert [line for line in lines if "forbidden: User" in line] == []
 
 
-def test_address_moves_when_its_node_loses_power(api, guestbook, report):
+def test_address_moves_when_its_node_loses_power(reader, api, guestbook, report):
     wait_until("the election", lambda: announcers(api) == [ANNOUNCER], within=60)
     with assert_no_write_is_lost("power cut of the announcing node", guestbook, report):
         run_lab_command("kill", ANNOUNCER)
     assert KEEPER in announcers(api)
+    wait_until("Traefik lacks a pod", lambda: [*ready_pods(api, "k8s-app=traefik").values()] == [KEEPER], within=120, every=1)
+    assert "nodes are NotReady" in assert_unchanged(reader.type(f"{PLAYBOOK}site --limit masters")).flat_output
     with assert_no_write_is_lost("its return", guestbook, report):
         run_lab_command("start", ANNOUNCER)
         wait_until("the address is back", lambda: announcers(api) == [ANNOUNCER], within=180, every=1)

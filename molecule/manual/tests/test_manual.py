@@ -268,7 +268,7 @@ def in_shop(hosts, command):
 @pytest.mark.usefixtures("image_on_workers")
 def test_own_manifests_run_an_application_with_a_volume(reader, kubectl, hosts):
     run_command(hosts["w1"], "mkdir -p /srv/shop")
-    reader.write("inventory/manifests/shop.yml", (SCENARIO / "shop.yml").read_text(encoding="utf-8"))
+    reader.write("inventory/manifests/shop.yml", (SCENARIO / "files/shop.yml").read_text(encoding="utf-8"))
     reader.set(addons_files=["manifests"])
     reader.type(f"{PLAYBOOK}site")
     shop_pod(kubectl)

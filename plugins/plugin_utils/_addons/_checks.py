@@ -67,11 +67,10 @@ def check(inventory: Inventory, *, directory: str, loader: Any) -> tuple[list[Pr
 def _disagreements(inventory: Inventory) -> Iterator[Problem]:
     """Any master may be the one that applies the add-ons. It would delete those that only another one has."""
     first, *others = inventory.masters
-    for name in (EXTRA, *(row.switch for row in BUILT_IN.values() if row.is_recorded and not row.predates_records)):
-        if hosts := [one for one in others if (inventory.of(one, name, None) or None) != (inventory.of(first, name, None) or None)]:
-            yield Problem(
-                f"{name} differs from that of {show_name(first)}, but add-ons belong to the cluster", "Set it in group_vars/all", (*hosts,)
-            )
+    if hosts := tuple(one for one in others if inventory.of(one, EXTRA, {}) != inventory.of(first, EXTRA, {})):
+        yield Problem(
+            f"{EXTRA} differs from that of {show_name(first)}, but add-ons belong to the cluster", "Set it in group_vars/all", hosts
+        )
 
 
 def problems(extra: Mapping[Any, Any], *, built_in: Collection[str], directory: str) -> list[Problem]:

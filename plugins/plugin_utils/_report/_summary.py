@@ -21,6 +21,8 @@ SHOWN_REASONS = 3
 
 LISTED = ("component", "program")
 """The kinds whose names are all shown, without the word for their kind."""
+NAMED = ("add-on", "release")
+"""Likewise, but with that word."""
 PLURALS = {"authority": "authorities"}
 INTERRUPTIONS = ("restart", "stop", "drain", "end_pods")
 
@@ -170,4 +172,4 @@ def _words(line: _Line, names: Sequence[str]) -> str:
     if line.kind in LISTED:
         return f"{action} {listed}" + (f" ({one_line(line.reason)})" if line.reason else "")
     kind = line.kind if len(names) == 1 else PLURALS.get(line.kind, f"{line.kind}s")
-    return f"{action} {len(names)} {kind}" if len(names) > SHOWN_NAMES else f"{action} {kind} {listed}"
+    return f"{action} {len(names)} {kind}" if len(names) > SHOWN_NAMES and line.kind not in NAMED else f"{action} {kind} {listed}"
