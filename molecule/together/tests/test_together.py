@@ -244,11 +244,6 @@ def has_lower_token_version(folder):
     set_token_version(folder, 1)
 
 
-def lacks_the_chart(folder):
-    with edit(folder / SETTINGS) as settings:
-        del settings["addons_extra"]
-
-
 def is_current(_folder):
     pass
 
@@ -257,7 +252,6 @@ def is_current(_folder):
     ("change", "command", "reason"),
     [
         pytest.param(lacks_masters, ("site",), "lacks masters and etcd members that are running", id="site without two masters"),
-        pytest.param(lacks_the_chart, ("site",), "addons_remove=note", id="site without the chart"),
         pytest.param(has_old_keys, ("site", "--limit", WORKER), "is older than the cluster", id="old keys with a limit"),
         pytest.param(has_old_keys, ("backup",), "is older than the cluster", id="backup of old keys"),
         pytest.param(
@@ -282,6 +276,16 @@ def test_refused_run_changes_nothing(hosts, tmp_path, change, command, reason):
     changed = changed_items(state, run_parallel(lambda name: managed_state(hosts[name]), hosts))
     # The history also has refused runs.
     assert {(name, item) for name, item in changed if "/quorate/history/" not in item} == set()
+
+
+def test_checkout_without_the_chart_does_not_uninstall_it(tmp_path):
+    """Its keys are current, so unlike the runs above it notes the new place of its pki first."""
+    folder = shutil.copytree(FIRST_CONTROL_NODE, tmp_path / "checkout")
+    with edit(folder / SETTINGS) as settings:
+        del settings["addons_extra"]
+    refused = assert_unchanged(run_playbook("site", inventory=folder))
+    assert (refused.code, "addons_remove=note" in refused.flat_output) == (2, True), refused.last_lines
+    assert first_api().get(f"{CONFIG_MAPS}/note")["data"] == {"text": "from the chart"}
 
 
 def test_cluster_comes_back_without_its_masters_and_control_node(inventory, current_key, assert_secret_has_current_key):
