@@ -149,6 +149,7 @@ def test_record_shows_whether_objects_are_up_to_date(cluster: harness.Cluster, t
     cluster.create_node("record-1")
     objects = [namespace("record"), config_map("record", {"a": "1"}), deployment("record"), CRD]
     parameters = {"documents": json.dumps(objects), "state": "present", "field_manager": "quorate", "record": "test", "wait_part": None}
+    parameters |= {"shared": [], "lost_nodes": False}
 
     def apply(*, wait: bool = False) -> bool:
         return bool(manifests.run({**parameters, **cluster.access(), "wait": wait, "wait_timeout": 60}, check_mode=False)["changed"])
