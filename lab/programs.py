@@ -18,7 +18,7 @@ from .process import LabError
 from .versions import IMAGES_FROM_KUBERNETES, PACKAGES, minor
 
 GO = "1.26.0"
-# For modules that need more than the Go of the machine. The go command downloads it from the module proxy.
+# For modules that need a later minor version of Go than the machine has. The go command downloads it from the module proxy.
 NEWER_GO = "1.27.3"
 OWN_MODULE = "quorate.kubernetes/lab"
 
@@ -361,6 +361,9 @@ def go_for(go_mods: Iterable[str], *, installed: str) -> str:
     needed = max((version for text in go_mods for version in re.findall(r"^go (\S+)", text, re.MULTILINE)), key=_numbers, default=GO)
     if _numbers(needed) <= _numbers(installed):
         return "local"
+    # A later minor version can change a program: with Go 1.27, metrics-server 0.9.1 serves an invalid OpenAPI document.
+    if _numbers(needed)[:2] == _numbers(installed)[:2]:
+        return f"go{needed}"
     if _numbers(needed) > _numbers(NEWER_GO):
         raise LabError(f"a module needs Go {needed}, but the newest Go of the lab is {NEWER_GO}; raise NEWER_GO in lab/programs.py")
     return f"go{NEWER_GO}"

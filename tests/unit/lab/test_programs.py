@@ -159,7 +159,6 @@ def test_lab_inventories_install_the_built_versions() -> None:
     [
         ([], "go1.26.8", True),
         (["1.25", "1.26.8"], "go1.26.8", True),
-        (["1.26.10"], "go1.26.8", False),
         (["1.26.0", "1.27.0"], "go1.26.8 X:nodwarf5", False),
         (["1.27"], "go1.26.8", False),
         (["1.27.0"], "go1.27.1", True),
@@ -168,6 +167,10 @@ def test_lab_inventories_install_the_built_versions() -> None:
 def test_the_installed_go_builds_what_it_can(needed: list[str], installed: str, is_enough: bool) -> None:
     go_mods = [f"module example.com/a\n\ngo {version}\n\ngodebug default=go1.99\n" for version in needed]
     assert programs.go_for(go_mods, installed=installed) == ("local" if is_enough else f"go{programs.NEWER_GO}")
+
+
+def test_a_module_that_needs_a_later_patch_gets_no_later_minor_version() -> None:
+    assert programs.go_for(["go 1.26.10\n"], installed="go1.26.8") == "go1.26.10"
 
 
 def test_a_module_that_needs_an_unknown_go_is_refused() -> None:
