@@ -1,5 +1,6 @@
 ---
 # This machine writes a bundle. An empty control node builds and upgrades a cluster from it, on minimal hosts, and none of them has a route out.
+# The cluster has volumes, LoadBalancer addresses, and a chart from a repository.
 scenario:
   name: air_gap
   test_sequence:

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import contextlib
+import hashlib
 import json
+import os
 import shlex
 import shutil
 import subprocess
@@ -13,11 +15,13 @@ from pathlib import Path
 import pytest
 import yaml
 
+from lab import helm, paths, red_hat, versions
 from lab import inventory as lab_inventory
-from lab import paths, red_hat, versions
+from tests import self_signed, web_server
 from tests.cluster.hosts import run_command
 from tests.cluster.playbook import Run, assert_no_warning, assert_ok, assert_unchanged, smoke_test_results
 from tests.cluster.ssh import pipe_file, ssh_command
+from tests.cluster.wait import wait_until
 from tests.manual.reader import VARIABLES, Reader, blocks
 
 SCENARIO = Path(__file__).resolve().parents[1]
@@ -27,6 +31,9 @@ ISOLATED = ["control", *NODES]
 CONTROL_PYTHON = "3.13"
 DIRECTORY = "/srv/cluster"
 PLAYBOOK = "ansible-playbook -i inventory/hosts.yml quorate.kubernetes."
+# MetalLB gives the first address to the chart. The second one is for the smoke test.
+ADDRESS, LAST_ADDRESS = "192.168.77.240", "192.168.77.241"
+CHART = "repository/logbook-1.0.0.tgz"
 COMMANDS = ("conntrack", "haproxy", "ipset", "iptables", "nft")
 LIST_PACKAGES = {"m1": "dpkg-query --show", "w1": "rpm --query --all --queryformat '%{NAME} %{EVR}\\n'"}
 # What says where packages come from.
@@ -43,7 +50,7 @@ def addresses():
 def reader(inventory, addresses):
     """On the connected side."""
     real = {"debian.example.com": addresses["debian"], "rocky.example.com": addresses["rhel"]}
-    return Reader(inventory.parent, real, {})
+    return Reader(inventory.parent, real, {"PATH": f"{helm.install(paths.cache()).parent}{os.pathsep}{os.environ['PATH']}"})
 
 
 @pytest.fixture
@@ -89,6 +96,31 @@ def changed_file(host, path, command):
         host.check_output(f"cp -aT /tmp/original $(realpath {path}) && rm -r /tmp/original")
 
 
+@contextlib.contextmanager
+def applications(reader):
+    """Add two add-ons and a chart to the inventory. The repository of the chart exists only during the block."""
+    reader.type(f"helm package {SCENARIO}/chart --destination=repository && helm repo index repository")
+    certificate = self_signed.write_certificate(reader.directory)
+    # Ansible does not read a file with this extension as an inventory.
+    shutil.copy(certificate[0], reader.directory / "inventory/charts-ca.txt")
+    web = web_server.Web(certificate)
+    try:
+        web.files |= {f"/{path.name}": path.read_bytes() for path in reader.directory.glob("repository/*")}
+        # The nodes have this image, because addons_storage needs it.
+        values = {"image": f"docker.io/library/busybox:{reader.variables()['cluster_versions']['busybox']}"}
+        row = {"chart": "logbook", "repository": web.url, "version": "1.0.0", "ca_file": "charts-ca.txt", "values": values}
+        reader.set(addons_storage=True, addons_load_balancer_addresses=[f"{ADDRESS}-{LAST_ADDRESS}"], addons_extra={"logbook": row})
+        yield
+    finally:
+        web.stop()
+
+
+def logbook(hosts):
+    """The pods that have had the volume, as the control node reads them at the LoadBalancer address."""
+    script = f"import http.client as h; c = h.HTTPConnection('{ADDRESS}', timeout=3); c.request('GET', '/pods'); print(c.getresponse().read().decode())"
+    return wait_until(f"an answer at {ADDRESS}", lambda: hosts["control"].run("python3 -c %s", script).stdout.split(), within=120, every=1)
+
+
 def assert_untouched(hosts, at_first):
     assert {name: packages(hosts, name) for name in NODES} == {name: at_first[name][0] for name in NODES}
     assert [name for name in NODES if hosts[name].file("/opt/quorate").exists] == []
@@ -126,7 +158,7 @@ def test_machines_are_minimal_and_have_no_route_out(hosts):
     assert [
         name for name in ("ansible", "ensurepip", "jinja2", "pip", "yaml") if control.run(f"python3 -c 'import {name}'").succeeded
     ] == []
-    assert [name for name in ("git", "rsync", "skopeo") if control.exists(name)] == []
+    assert [name for name in ("git", "helm", "rsync", "skopeo") if control.exists(name)] == []
 
 
 def test_bundle_refuses_a_package_without_a_signature(reader, addresses, hosts):
@@ -147,7 +179,8 @@ def test_bundle_is_written_and_checked(reader, addresses, hosts):
     for name in ("debian", "rhel"):
         reader.write(f"inventory/host_vars/{addresses[name]}.yml", "ansible_user: admin\n")
     before = {name: hosts[name].check_output(LIST_SOURCES) for name in ("debian", "rhel")}
-    run = assert_no_warning(reader.follow("bundle"))
+    with applications(reader):
+        run = assert_no_warning(reader.follow("bundle"))
     assert {name: hosts[name].check_output(LIST_SOURCES) for name in before} == before
     assert "debian-13/amd64, rhel-9/amd64" in run.flat_output, run.last_lines
 
@@ -199,16 +232,27 @@ def test_haproxy_of_the_distribution_has_never_started(hosts):
     assert set(shown.split()) == {"UnitFileState=disabled", "InactiveExitTimestampMonotonic=0"}
 
 
+def test_chart_has_its_volume_and_its_address(hosts):
+    pods = logbook(hosts)
+    assert pods[0].startswith("logbook-")
+    assert hosts["w1"].check_output("cat /var/lib/local-path/*/pods").split() == pods
+
+
 def test_upgrade_takes_the_next_minor_version_from_the_bundle(hosts, far_side):
+    before = logbook(hosts)
     assert_ok(far_side(f"sed -i '/^cluster_version:/s/{OLD}/{NEW}/' {VARIABLES}"))
     assert_no_warning(assert_ok(far_side(f"{PLAYBOOK}upgrade")))
     assert running_versions(hosts) == {NEW}
+    after = logbook(hosts)
+    assert after[: len(before)] == before
+    assert after[-1] not in before, "the drain has replaced the pod"
     assert_unchanged(assert_ok(far_side(f"{PLAYBOOK}site")))
 
 
 def test_smoke_test_passes(hosts, far_side):
     run = assert_ok(far_side(f"{PLAYBOOK}smoke_test"))
     assert set(smoke_test_results(run)) == {"passed"}, run.last_lines
+    assert [title for title in ("Volumes", "LoadBalancer") if f"passed {title}" not in run.flat_output] == []
     assert routes_out(hosts) == []
 
 
@@ -216,4 +260,7 @@ def test_checksum_file_comes_back_with_the_binaries_of_the_lab(reader, addresses
     """The search for secrets follows on this machine, and needs the keys in this inventory."""
     reader.type(f"{shlex.join(ssh_command(addresses['control']))} tar -cf - -C {DIRECTORY} inventory | tar -xf -")
     reader.set(artifacts_bundle="")
-    reader.type(f"cd {paths.cache().artifacts} && sha256sum --check --quiet {reader.directory}/inventory/artifacts.lock.txt")
+    pins = reader.directory / "inventory/artifacts.lock.txt"
+    of_chart = f"{hashlib.sha256((reader.directory / CHART).read_bytes()).hexdigest()}  chart-default.logbook/1.0.0/all/logbook.tgz"
+    assert of_chart in pins.read_text(encoding="utf-8").splitlines()
+    reader.type(f"cd {paths.cache().artifacts} && grep -vxF '{of_chart}' {pins} | sha256sum --check --quiet")
