@@ -5,10 +5,11 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -22,8 +23,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _au
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _plan as _pki_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _inventory_records, _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _pool_settings
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _hardening, _page, _report
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _model as _status_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _page, _report
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import BROKEN, HEALTHY, WARNING
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _finding
 
@@ -60,7 +62,7 @@ class ActionModule(_base.LocalAction):
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         now = time.time()
         try:
-            report = _report.data(facts_of(arguments, task_vars, now=now))
+            report = _report.data(facts_of(arguments, task_vars, templar=self._templar, now=now))
         except _authority.AuthorityError as error:
             return {"failed": True, "msg": str(error)}
         result: dict[str, Any] = {"report": report, "begun": arguments["begun"] or now}
@@ -81,7 +83,7 @@ class ActionModule(_base.LocalAction):
         time.sleep(seconds)
 
 
-def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now: float) -> _status_model.Facts:
+def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, templar: Any, now: float) -> _status_model.Facts:
     """The facts that the tasks of the role status have registered, and those of the control node."""
     topology, hostvars = _cluster_topology.copy_of(task_vars), task_vars["hostvars"]
     names = [name for name in task_vars["ansible_play_hosts_all"] if name in topology["hosts"]]
@@ -116,6 +118,7 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
         drill=_status_model.Drill(*(memory.found.drill[name] for name in ("time", "snapshot", "begun"))),
         outdated=tuple(_finding.Finding(_finding.Kind[one["kind"]], one["what"], one["remedy"]) for one in memory.outdated),
         pinned=_pinned(arguments["checksum_file"]),
+        machines=_Machines(templar, task_vars).read(variables),
         settings=_status_model.Settings(
             inventory=_failure.inventory_options(task_vars.get("ansible_inventory_sources") or []),
             coredns=arguments["coredns"],
@@ -126,6 +129,41 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, now:
             without_election=without_election(_ansible.raw_variables(hostvars, topology["masters"][0])),
         ),
     )
+
+
+class _Machines:
+    """Evaluates the variables about hardening. A value without an expression is converted once for all hosts."""
+
+    def __init__(self, templar: Any, task_vars: Mapping[str, Any]) -> None:
+        self._templar, self._task_vars = templar, task_vars
+        self._converted: dict[str, Any] = {}
+
+    def read(self, variables: Mapping[str, Mapping[str, Any]]) -> dict[str, _status_model.Machine]:
+        topology, hostvars, found = _cluster_topology.of(self._task_vars), self._task_vars["hostvars"], {}
+        for name, own in variables.items():
+            is_plain = _expressions.is_plain([own[key] for key in _hardening.VARIABLES])
+            context = own if is_plain else {**_ansible.raw_variables(hostvars, name), "hostvars": hostvars}
+            found[name] = self._machine(context, kinds=topology["hosts"][name]["kinds"])
+        for name, settings in _pool_settings.of_pools(self._templar, self._task_vars).items() if topology["pools"] else ():
+            of_pool = {
+                **settings,
+                "inventory_dir": topology["inventory_directory"],
+                "inventory_hostname": name,
+                _cluster_topology.FACT: topology,
+            }
+            found[f"pool {name}"] = self._machine(_pool_settings.evaluator(self._templar, self._task_vars, of_pool).given(), kinds=["node"])
+        return found
+
+    def _machine(self, variables: Mapping[str, Any], *, kinds: Collection[str]) -> _status_model.Machine:
+        evaluator, values = _expressions.Evaluator(self._templar, variables), {}
+        given = {name: raw for name in _hardening.VARIABLES if (raw := variables.get(name)) is not None}
+        for name, raw in given.items():
+            # An expression may need the observation of a host that is unreachable.
+            with contextlib.suppress(_expressions.ExpressionError):
+                if (key := repr((name, raw))) not in self._converted or not _expressions.is_plain(raw):
+                    self._converted[key] = evaluator.for_roles(name)
+                values[name] = self._converted[key]
+        return _status_model.Machine(kinds, values, unknown=given.keys() - values.keys())
 
 
 def _pinned(path: str | None) -> set[tuple[str, str]]:
@@ -146,7 +184,8 @@ def without_election(variables: Mapping[str, Any]) -> tuple[str, ...]:
 def _read_variables(hostvars: Mapping[str, Any], name: str) -> dict[str, Any]:
     """Only these, because all variables of a host have a copy of its facts."""
     variables = _ansible.raw_variables(hostvars, name)
-    return {key: variables.get(key) for key in ("status_host", "status_cluster", "status_etcd", "ansible_host", "ansible_user")}
+    keys = ("status_host", "status_cluster", "status_etcd", "ansible_host", "ansible_user", *_hardening.VARIABLES)
+    return {key: variables.get(key) for key in keys}
 
 
 def _registered(variables: Mapping[str, Mapping[str, Any]], name: str) -> Mapping[str, Any]:

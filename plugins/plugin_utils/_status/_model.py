@@ -272,6 +272,15 @@ class Settings:
 
 
 @dataclasses.dataclass(frozen=True)
+class Machine:
+    """A host or a pool, with the variables about hardening that the inventory sets for it. The C(unknown) ones cannot be computed."""
+
+    kinds: Collection[str]
+    values: Mapping[str, Any] = dataclasses.field(repr=False)
+    unknown: Collection[str] = ()
+
+
+@dataclasses.dataclass(frozen=True)
 class Facts:
     """Everything that is known about a cluster at one time.
 
@@ -291,6 +300,7 @@ class Facts:
         outdated: what masters have said against the inventory and pki of this control node.
         pinned: package and version of each entry in the checksum file.
         settings: settings of the inventory.
+        machines: the hosts of this run and the pools, by name.
         broken: the categories that earlier checks of the table have found broken, each with the affected hosts.
     """
 
@@ -309,6 +319,7 @@ class Facts:
     outdated: tuple[_finding.Finding, ...] = ()
     pinned: Collection[tuple[str, str]] = ()
     settings: Settings = dataclasses.field(default_factory=Settings)
+    machines: Mapping[str, Machine] = dataclasses.field(default_factory=dict)
     broken: Mapping[str, Collection[str]] = dataclasses.field(default_factory=dict)
 
     def reported(self, *categories: str) -> set[str]:

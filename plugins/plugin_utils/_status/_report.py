@@ -12,7 +12,14 @@ import datetime
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _findings, _symptoms, _terms, _upkeep, _version_notes
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
+    _findings,
+    _hardening,
+    _symptoms,
+    _terms,
+    _upkeep,
+    _version_notes,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts, time_of
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import BROKEN, DAY, HEALTHY, UNKNOWN, WARNING, Finding
 
@@ -48,7 +55,10 @@ def data(facts: Facts) -> dict[str, Any]:
         "categories": _findings.categories(facts, found),
         "findings": [_finding(one) for one in found],
         "unchecked": [{"category": category, "what": what} for category, what in _symptoms.unchecked(facts)],
-        "notes": [{"category": _terms.VERSIONS, "what": what} for what in _version_notes.notes(facts)],
+        "notes": [
+            *({"category": _terms.VERSIONS, "what": what} for what in _version_notes.notes(facts)),
+            *_hardening.notes(facts.machines),
+        ],
         "hosts": _hosts(facts, found),
         "etcd": _etcd(facts),
         "next_certificate": {"expires": _time(soonest[0]), "host": soonest[1], "component": soonest[2]} if soonest else None,

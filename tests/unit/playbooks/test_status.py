@@ -200,3 +200,25 @@ def test_etcd_on_hosts_of_its_own(status: Status) -> None:
     assert code == 0, output
     assert f"HEALTHY  kubernetes  {VERSION}  1 etcd member, 3 masters, 2 workers" in output
     assert [call for call in status.calls if not call.endswith("host_facts")] == ["e1 etcd_info", "m1 cluster_info"]
+
+
+def test_hardening_that_is_off_is_only_noted(tmp_path: Path) -> None:
+    status = Status(tmp_path)
+    pool = {"network": "10.0.1.0/24", "maximum": 1, "settings": {"workers_kubelet_config": {"podPidsLimit": -1}}}
+    variables = {
+        "all": {"cluster_pools": {"web": pool}},
+        "masters": {"masters_encryption": "no", "etcd_flags": {"log-level": "{{ cluster_topology.nothing }}"}},
+        "workers": {"workers_kubelet_config": {"seccompDefault": "{{ inventory_hostname != 'w2' }}"}},
+    }
+    (status.inventory / "group_vars").mkdir()
+    for group, values in variables.items():
+        (status.inventory / f"group_vars/{group}.yml").write_text(yaml.safe_dump(values), encoding="utf-8")
+    master = observation(["etcd", "etcd_balancer", "master", "node", "containerd", "pool_approver"])
+    code, output = status.run({f"{name} host_facts": [master] for name in MASTERS})
+    assert code == 0, output
+    assert [line.partition("Note: hardening is ")[2] for line in output.splitlines() if "Note: hardening" in line] == [
+        "off: Secrets are not encrypted in etcd, because of masters_encryption.",
+        "off on w2: containers get no default seccomp profile, because of workers_kubelet_config.seccompDefault.",
+        'off on "pool web": pods have no process limit, because of workers_kubelet_config.podPidsLimit.',
+        "not checked on m1, m2, m3, because etcd_flags cannot be computed.",
+    ]
