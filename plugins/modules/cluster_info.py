@@ -144,7 +144,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model as _addons
+from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _observe as _addons
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client as _etcd_client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client as _kubernetes_client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state, _drain_apply, _node_plan, _readiness
@@ -256,11 +256,13 @@ class Cluster:
             for kind, resource in WORKLOADS.items()
             for thing in self._collection(server, resource.path(namespace=ADDONS_NAMESPACE))
         ]
-        records = self._collection(
-            server, _kubernetes_client.CONFIG_MAPS.path(namespace=_addons.NAMESPACE), query={"labelSelector": _addons.LABEL}
-        )
+        try:
+            records = [*_addons.records(server)]
+        except _kubernetes_client.KubernetesError as error:
+            self.unread.append(f"the records of the add-ons: {error}")
+            records = []
         return {
-            "addon_records": [one["metadata"]["labels"][_addons.LABEL] for one in records],
+            "addon_records": records,
             "addons": [{"kind": one["kind"], "name": one["metadata"]["name"], "reason": self._unready(server, one)} for one in found],
         }
 

@@ -14,16 +14,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _names
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _rows
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _row as _charts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addon_table
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addon_table, _text_values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN, EXTRA, Addon
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _reader
 
 SIGN_KEYS = {"apiVersion", "kind", "name"}
-
-
-def _is_truth(value: Any) -> bool:
-    return str(value).lower() in ("true", "yes", "on", "1", "false", "no", "off", "0")
 
 
 def _are_texts(value: Any) -> bool:
@@ -38,7 +34,7 @@ def _is_sign(value: Any) -> bool:
 
 
 RULES: Mapping[str, tuple[Callable[[Any], bool], str]] = {
-    **dict.fromkeys(("enabled", "prune", "wait"), (_is_truth, "true or false")),
+    **dict.fromkeys(("enabled", "prune", "wait"), (_text_values.is_truth, "true or false")),
     "timeout": (lambda value: str(value).isdecimal() and int(value) > 0, "a whole number of seconds above 0"),
     "needs": (_are_texts, "a list of names of add-ons"),
     "health": (

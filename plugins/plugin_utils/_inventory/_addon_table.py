@@ -11,6 +11,7 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import Sign
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import Identity
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
@@ -27,6 +28,7 @@ class Addon:
         switch: the variable that turns an add-on of the collection on.
         template: the variable that names the template of its objects.
         definitions: the packages with its CustomResourceDefinitions.
+        kind: that of the nodes which get its images.
         manifests: the keys C(files), C(objects) and C(text) of a row of the user.
         chart: likewise the keys of a chart.
         needs: the add-ons that are ready before it is applied.
@@ -42,6 +44,7 @@ class Addon:
     switch: str = ""
     template: str = ""
     definitions: tuple[str, ...] = ()
+    kind: str = ""
     manifests: Mapping[str, Any] = dataclasses.field(default_factory=dict, repr=False)
     chart: Mapping[str, Any] = dataclasses.field(default_factory=dict, repr=False)
     needs: tuple[str, ...] = ()
@@ -53,18 +56,24 @@ class Addon:
     predates_records: bool = False
 
 
+def _of_kind(name: str, kind: str, template: str, *, health: tuple[Sign, ...] = ()) -> Addon:
+    """An add-on whose switch and packages follow from its kind in the table of components, which hosts read too."""
+    packages = _component_table.of_addons()
+    definitions = tuple(one for one in _component_table.on_control_node() if packages.get(one) == kind)
+    return Addon(name, f"addons_{kind}", template, definitions, kind=kind, health=health)
+
+
 _ROWS = (
     # Users turn it off to manage the running CoreDNS by other means.
     Addon("coredns", "addons_coredns", "addons_coredns_template", is_recorded=False),
     Addon("metrics-server", "addons_metrics_server", "addons_metrics_server_template", predates_records=True),
     Addon("headlamp", "addons_headlamp", "addons_headlamp_template", predates_records=True),
-    Addon("storage", "addons_storage", "addons_storage_template"),
-    Addon("load-balancer", "addons_load_balancer_addresses", "addons_load_balancer_template", definitions=("metallb_definitions",)),
-    Addon(
+    _of_kind("storage", _component_table.STORAGE, "addons_storage_template"),
+    _of_kind("load-balancer", _component_table.ADDRESSES, "addons_load_balancer_template"),
+    _of_kind(
         "ingress",
-        "addons_ingress",
+        _component_table.INGRESS,
         "addons_ingress_template",
-        definitions=("gateway_api",),
         # Not the Gateway, whose certificate may come with the objects of the user.
         health=(
             Sign(Identity("gateway.networking.k8s.io/v1", "GatewayClass", "", "traefik"), "Accepted"),
@@ -80,8 +89,18 @@ def is_enabled(row: Any) -> bool:
     return isinstance(row, Mapping) and bool(boolean(str(row.get("enabled", True)), strict=False))
 
 
+def _is_on(row: Addon, inventory: Inventory) -> bool:
+    """Any master may apply the add-ons, so the variables of each one count."""
+    return any(inventory.of(one, row.switch, False) for one in inventory.masters)
+
+
+def kinds(inventory: Inventory) -> list[str]:
+    """Those that the add-ons of an inventory give to all nodes."""
+    return [row.kind for row in _ROWS if row.kind and _is_on(row, inventory)]
+
+
 def recorded(inventory: Inventory) -> list[str]:
     """The add-ons of an inventory that have a record."""
     master = inventory.masters[0]
-    built_in = [row.name for row in _ROWS if row.is_recorded and any(inventory.of(one, row.switch, False) for one in inventory.masters)]
+    built_in = [row.name for row in _ROWS if row.is_recorded and _is_on(row, inventory)]
     return [*built_in, *(str(name) for name, row in inventory.of(master, EXTRA, {}).items() if is_enabled(row))]

@@ -23,6 +23,11 @@ MOST_ITEMS = 1_000_000
 _UNQUOTED = r" *[\w./-]+:(?!//)[^,{}\[\]\"']+"
 
 
+def is_truth(value: Any) -> bool:
+    """Whether the filter bool, with which roles read truth values, knows this one."""
+    return str(value).lower() in ("true", "yes", "on", "1", "false", "no", "off", "0")
+
+
 def as_list(value: Any) -> Any:
     """The list that a text such as C([a, b]) or C(a,b) stands for. An empty value is an empty list. Everything else is returned as it is."""
     if not isinstance(value, str):

@@ -74,7 +74,7 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     yield from _cluster_checks.problems(inventory)
     yield from _network_checks.problems(inventory)
     yield from _pool_checks.problems(inventory)
-    yield from _version_checks.name_problems(inventory, addons=_addons(inventory))
+    yield from _version_checks.name_problems(inventory, addons=_addon_table.kinds(inventory))
 
 
 def topology(
@@ -239,7 +239,7 @@ def _host(inventory: Inventory, host: str, *, programs: str, network: Network, e
         "worker": worker,
         **{option: (master or worker or member) and bool(inventory.of(host, option, False)) for option in _component_table.options()},
         "metrics_server": master and bool(inventory.of(host, "addons_metrics_server", False)),
-        **dict.fromkeys(_addons(inventory), master or worker),
+        **dict.fromkeys(_addon_table.kinds(inventory), master or worker),
         "pool_approver": master and bool(inventory.of(host, "cluster_pools", {})),
         **{name: (master or worker) and inventory.option(host, "container_runtime_name") == name for name in _component_table.RUNTIMES},
         _component_table.STATIC_CONTAINERD: (master or worker) and bool(inventory.of(host, "container_runtime_static", False)),
@@ -278,11 +278,6 @@ def _host(inventory: Inventory, host: str, *, programs: str, network: Network, e
             or "containerd" in inventory.of(host, "artifacts_extra", {}),
         ),
     )
-
-
-def _addons(inventory: Inventory) -> list[str]:
-    """A master applies the add-ons, so its variables count for all nodes."""
-    return [kind for kind in _component_table.ADDONS if any(inventory.of(host, f"addons_{kind}", False) for host in inventory.masters)]
 
 
 def _moved_ports(inventory: Inventory, host: str, network: Network) -> list[int]:

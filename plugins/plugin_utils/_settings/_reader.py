@@ -37,9 +37,6 @@ IN_TOPOLOGY = re.compile(r"cluster_\w+|node_(address|address_ipv6|ignores_networ
 # Playbooks set these for some of their tasks. A converted value would win over that.
 SET_BY_PLAYBOOKS = ("artifacts_state", "etcd_restore_path", "pki_renew_before_days", "upgrade_minor")
 
-# The filter bool, with which roles read truth values, knows these words.
-TRUTH_WORDS = ("true", "yes", "on", "1", "false", "no", "off", "0")
-
 
 @dataclasses.dataclass(frozen=True)
 class Read:
@@ -246,7 +243,7 @@ class Reader:
             return False
         if self._known.means_default(name, result.value):
             return kind in ("list", "dict") and self._known.default(name) in ([], {})
-        return kind != "bool" or result.value.lower() in TRUTH_WORDS
+        return kind != "bool" or _text_values.is_truth(result.value)
 
     def _size_problem(self, value: Any) -> str:
         return self._look_at(value)[1]

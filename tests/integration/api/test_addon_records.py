@@ -120,3 +120,12 @@ def test_only_a_preview_accepts_what_earlier_add_ons_would_create(cluster):
     for option in ("check_mode", "after_changes"):
         result = cluster.run_module("manifests", objects=things, **{option: True})
         assert (result["failed"], "not-yet" in result["msg"], "knows no kind Issuer" in result["msg"]) == (True, True, True)
+
+
+def test_status_counts_a_record_but_no_other_config_map_with_its_label(cluster):
+    cluster.run_module("addon_records", records={"real": _model.text_of(_model.Record())})
+    cluster.kubectl("create", "configmap", "copy", f"--namespace={_model.NAMESPACE}")
+    cluster.kubectl("label", "configmap", "copy", f"{_model.LABEL}=copied", f"--namespace={_model.NAMESPACE}")
+    found = cluster.run_module("cluster_info", servers={"m1": cluster.server}, gather=["addons"])["addon_records"]
+    cluster.run_module("addon_records", records={"real": ""})
+    assert {"real", "copied"}.intersection(found) == {"real"}

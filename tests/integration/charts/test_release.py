@@ -154,6 +154,14 @@ def test_hook_that_would_delete_data_is_refused(node):
 
 
 @long
+def test_early_check_of_an_uninstall_needs_helm_and_deletes_nothing(node):
+    node.run()
+    assert "was not found" in node.refusal(state="removable", helm="./nothing")
+    assert not node.run(state="removable")["changed"]
+    assert node.statuses() == ["deployed"]
+
+
+@long
 @pytest.mark.parametrize("server_side", ["true", "false"])
 def test_changes_by_hand_are_undone(node, server_side):
     node.helm("install", "shop", "./shop", "--create-namespace", "--set=claims={data}", f"--server-side={server_side}")

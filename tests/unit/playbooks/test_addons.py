@@ -89,3 +89,14 @@ def test_definitions_come_first_and_the_other_objects_last(colleague):
     }
     calls = [given for _host, module, given in colleague.playbook("site").ok().calls if module == "manifests" and not given.get(CHECK)]
     assert [one["metadata"]["name"] for given in calls for one in json.loads(given["documents"])] == ["first", "y", "x", "last"]
+
+
+@pytest.mark.long
+def test_headlamp_stays_while_another_master_has_it(tmp_path):
+    cluster = Cluster(tmp_path, masters=3)
+    cluster.groups["workers"]["m1"] = {}
+    cluster.variables["addons_headlamp"] = True
+    cluster.playbook("site").ok()
+    cluster.variables["addons_headlamp"] = "{{ inventory_hostname == 'm3' }}"
+    run = cluster.playbook("site").ok()
+    assert (run.changed, [given for _host, module, given in run.calls if module == "addon_records" and given.get("delete")]) == ([], [])

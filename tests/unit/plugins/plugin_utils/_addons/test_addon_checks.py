@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _checks, _rows
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._diagnosis import _secrets
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN
@@ -63,3 +64,9 @@ def test_diagnose_hides_values_and_secrets_but_no_names():
         "from-a-secret",
         "from-a-value",
     }
+
+
+def test_each_kind_of_the_component_table_has_its_row_and_its_definitions():
+    assert tuple(row.kind for row in BUILT_IN.values() if row.kind) == _component_table.ADDONS
+    found = {row.switch: row.definitions for row in BUILT_IN.values() if row.definitions}
+    assert found == {"addons_load_balancer_addresses": ("metallb_definitions",), "addons_ingress": ("gateway_api",)}

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _report
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Certificate, Drill, Settings
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Addon, Certificate, Drill, Settings
 
 from .examples import DAY, NOW, UNREACHABLE, facts
 
@@ -105,3 +105,13 @@ def test_duration(seconds: float, words: str) -> None:
     report = {"time": _report._time(NOW)}
     assert _report.duration(report, _report._time(NOW - seconds)) == words
     assert _report.duration(report, None) == ""
+
+
+def test_add_on_of_the_inventory_that_is_not_installed():
+    """Headlamp of an earlier release has a Deployment, but no record."""
+    wanted = {"addons": ["headlamp", "storage", "shop"]}
+    api = {"addon_records": ("storage",), "addons": (Addon("Deployment", "coredns"), Addon("Deployment", "headlamp"))}
+    [found] = _report.data(facts(wanted=wanted, api=api))["findings"]
+    assert (found["state"], found["category"], found["what"]) == ("warning", "addons", "in the inventory, but not installed: shop")
+    assert found["command"].endswith("quorate.kubernetes.site")
+    assert "not installed" not in str(_report.data(facts(wanted=wanted, api={**api, "unread": ("the records",)})))
