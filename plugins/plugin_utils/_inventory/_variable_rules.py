@@ -145,6 +145,7 @@ RULES: Mapping[str, Rule] = {
     "cluster_size": _numbers("a number of nodes", 0),
     "addons_metrics_server_replicas": _numbers("a number of pods", 1),
     "addons_ready_timeout": _WAIT,
+    "adopt_timeout": _WAIT,
     "diagnose_lines": _numbers("a number of lines", 1, 10_000),
     "drill_schedule": Rule("a systemd OnCalendar expression, such as weekly,", is_calendar),
     "drill_snapshot": _texts("latest, or the path of a snapshot,", _LINE),
