@@ -5,6 +5,9 @@ action_groups:
   all:
     - addon_records
     - addons
+    - adopted_host
+    - adopted_objects
+    - adoption_plan
     - api_clients_info
     - api_servers_info
     - artifacts
@@ -45,6 +48,8 @@ action_groups:
     - history_info
     - host_facts
     - host_reset
+    - kubeadm_info
+    - kubeadm_survey
     - kubeconfig
     - left_out
     - local_backup
@@ -96,6 +101,7 @@ plugin_routing:
         warning_text: It has no effect. Remove it from vars_plugins_enabled in ansible.cfg.
   modules:
     # Every module runs on a host through the class HostAction.
+    adopted_host: {action_plugin: quorate.kubernetes.host_module}
     api_servers_info: {action_plugin: quorate.kubernetes.host_module}
     etcd_access: {action_plugin: quorate.kubernetes.host_module}
     etcd_drill: {action_plugin: quorate.kubernetes.host_module}

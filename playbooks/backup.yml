@@ -4,7 +4,7 @@
 # Manual: docs/backup.md#make-a-backup
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
-  vars: {__cluster_needs: etcd, __cluster_saves_keys: true}
+  vars: {__cluster_needs: etcd, __cluster_purpose: upkeep, __cluster_saves_keys: true}
 
 - name: Save an etcd snapshot, and the keys that open it
   import_playbook: stages/backup.yml

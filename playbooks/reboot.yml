@@ -9,6 +9,7 @@
   vars:
     __cluster_observes_reboots: true
     __cluster_playbook: {drains: true}
+    __cluster_purpose: upkeep
 
 - name: Read the cluster state, if versions change
   import_playbook: stages/cluster_state.yml

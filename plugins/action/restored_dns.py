@@ -5,10 +5,10 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _restored
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _waiting
 
 
-class ActionModule(_restored.RestoredAction):
+class ActionModule(_waiting.WaitingAction):
     """Run the module until DNS follows the API."""
 
     SECONDS = 300

@@ -5,10 +5,10 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _restored
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _waiting
 
 
-class ActionModule(_restored.RestoredAction):
+class ActionModule(_waiting.WaitingAction):
     """Run the module until each Node follows the API or is NotReady."""
 
     SECONDS = 150

@@ -60,12 +60,13 @@ options:
   purpose:
     description:
       - V(change) needs a witness, unless the cluster is new or the masters are confirmed to be lost.
+      - V(upkeep) is the same, but accepts a cluster that can still be given back to kubeadm. V(adopt) also accepts one that is half adopted.
       - V(use) only warns if no master answers.
       - V(report) never fails.
       - V(restore) takes hosts that do not run as lost, because the user confirms the restore.
       - V(reset) does so too, and accepts any keys, because it gives no host any.
     type: str
-    choices: [change, report, reset, restore, use]
+    choices: [adopt, change, report, reset, restore, upkeep, use]
     default: change
   question:
     description:
@@ -116,7 +117,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "lost": {"type": "list", "elements": "str", "default": []},
     "older_keys": {"type": "bool", "default": False, "no_log": False},
     "provisional": {"type": "bool", "default": False},
-    "purpose": {"type": "str", "choices": ["change", "report", "reset", "restore", "use"], "default": "change"},
+    "purpose": {"type": "str", "choices": ["adopt", "change", "report", "reset", "restore", "upkeep", "use"], "default": "change"},
 }
 
 LONGEST_FILE = 2**20

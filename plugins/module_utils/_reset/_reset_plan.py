@@ -186,7 +186,7 @@ def plan_pods(observed: Observed) -> list[ResetStep]:
     The old runtime is stopped last. So if the run is interrupted before, the next one finds it running, and repeats these steps.
     """
     running = [unit for unit in observed.units if unit.own and unit.running and unit.name in NODE_COMPONENTS]
-    stops = [ResetStep("stop", unit.service) for unit in sorted(running, key=_rank)]
+    stops = [ResetStep("stop", unit.service) for unit in sorted(running, key=stop_rank)]
     last = [f"{name}.service" for name in RUNTIMES]
     # kubelet uses the volumes again that it has mounted.
     mounts = tuple(path for path in observed.runtime.mounts if not path.startswith("/var/lib/kubelet/"))
@@ -217,7 +217,7 @@ def _removed_paths(observed: Observed, *, delete_data: bool) -> list[str]:
 
 def _stop(units: Sequence[Unit]) -> list[ResetStep]:
     steps = []
-    for unit in sorted((unit for unit in units if unit.own), key=_rank):
+    for unit in sorted((unit for unit in units if unit.own), key=stop_rank):
         if unit.running:
             steps.append(ResetStep("stop", unit.service))
         if unit.enabled:
@@ -225,7 +225,7 @@ def _stop(units: Sequence[Unit]) -> list[ResetStep]:
     return steps
 
 
-def _rank(unit: Unit) -> tuple[int, str]:
+def stop_rank(unit: Unit) -> tuple[int, str]:
     if unit.name in _STOP_LAST:
         return 2 + _STOP_LAST.index(unit.name), unit.name
     return (0 if unit.name in _STOP_FIRST else 1), unit.name

@@ -37,6 +37,11 @@ def findings(facts: Facts) -> list[Finding]:
     return [finding for check in CHECKS for finding in check(facts)]
 
 
+def of_hosts(facts: Facts) -> list[Finding]:
+    """Without those that compare the inventory with what an earlier run has set up."""
+    return [finding for check in CHECKS if check is not _immutable.check_settings for finding in check(facts)]
+
+
 def lines(found: Iterable[Finding], severity: Severity) -> list[str]:
     """The findings of one severity. Hosts with the same one share a line. If each of many hosts has its own, they would not fit on a screen."""
     chosen = [one for one in found if one.severity is severity]

@@ -24,6 +24,9 @@ class Kind(enum.Enum):
     ABSENT_WORKER = enum.auto()  # that the inventory of an AWX job lacks
     NO_WITNESS = enum.auto()
     SLICE = enum.auto()
+    HALF_ADOPTED = enum.auto()
+    ON_TRIAL = enum.auto()  # adopted, with a way back
+    UNFINISHED_ADOPTION = enum.auto()
 
 
 @dataclasses.dataclass(frozen=True)

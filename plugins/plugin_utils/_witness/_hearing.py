@@ -11,7 +11,7 @@ from typing import Literal
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _host_findings, _key_findings
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _adoption_findings, _host_findings, _key_findings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._checkout import Keys
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Finding, Kind
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._testimony import Testimony
@@ -19,12 +19,16 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._testi
 KEY_KINDS = frozenset({Kind.OTHER_AUTHORITIES, Kind.MISSING_KEYS, Kind.OLDER_KEYS, Kind.NEWER_KEYS, Kind.OTHER_POOL_KEYS})
 GOING_BACK = frozenset({Kind.OLDER_KEYS, Kind.OTHER_POOL_KEYS})
 
+HARMLESS = frozenset({Kind.ABSENT_WORKER, Kind.UNFINISHED_ADOPTION})
+
 ACCEPTED: Mapping[str, frozenset[Kind]] = {
-    "change": frozenset({Kind.ABSENT_WORKER}),
-    "use": frozenset({Kind.ABSENT_WORKER, Kind.NO_WITNESS, Kind.SLICE}),
+    "change": HARMLESS,
+    "upkeep": HARMLESS | {Kind.ON_TRIAL},
+    "adopt": HARMLESS | _adoption_findings.KINDS,
+    "use": HARMLESS | {Kind.ON_TRIAL, Kind.NO_WITNESS, Kind.SLICE},
     "report": frozenset(Kind),
-    "restore": frozenset({Kind.ABSENT_WORKER, Kind.DEAD_HOST, Kind.OTHER_KIND, Kind.NEWER_KEYS, Kind.NO_WITNESS}),
-    "reset": frozenset(Kind) - {Kind.RUNNING_HOST, Kind.SLICE},
+    "restore": HARMLESS | {Kind.ON_TRIAL, Kind.DEAD_HOST, Kind.OTHER_KIND, Kind.NEWER_KEYS, Kind.NO_WITNESS},
+    "reset": frozenset(Kind) - {Kind.RUNNING_HOST, Kind.SLICE, Kind.HALF_ADOPTED, Kind.ON_TRIAL},
 }
 """What does not stop a run, by its purpose. restore stops etcd on all hosts of the inventory, and reset has its own guards for them."""
 
@@ -96,6 +100,7 @@ class Hearing:
     def verdict(self, purpose: str, *, older_keys: bool = False) -> Verdict:
         accepted = ACCEPTED[purpose] | (GOING_BACK if purpose == "restore" and older_keys else frozenset())
         found = [*self._of_keys(), *self._of_hosts(), *self._of_absence()]
+        found += _adoption_findings.of_records(one.adoption for one in self._masters())
         refusals = [one for one in found if one.kind not in accepted]
         if purpose == "restore":
             refusals = [dataclasses.replace(one, remedy=f"{one.remedy}. {GO_BACK}") if one.kind in GOING_BACK else one for one in refusals]
@@ -202,7 +207,8 @@ SLICE = Finding(
 
 
 def report(refusals: Sequence[Finding]) -> str:
-    lines = ["Nothing was changed, because this checkout may harm the running cluster."]
+    cause = "playbook" if all(one.kind in _adoption_findings.KINDS for one in refusals) else "checkout"
+    lines = [f"Nothing was changed, because this {cause} may harm the running cluster."]
     for number, one in enumerate(refusals, start=1):
         lines += [f"{number:>3}. {one.what}.", f"     -> {one.remedy}."]
     return "\n".join(lines)

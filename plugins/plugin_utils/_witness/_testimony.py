@@ -15,6 +15,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import RECORD as ADOPTION
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model import POOLS
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
@@ -97,6 +98,7 @@ class Testimony:
         endpoints: the unexpected members that its API server uses.
         nodes: all Nodes but those of pools, if it was asked for them.
         versions: PACKAGE/VERSION of what its components use.
+        adoption: its record of an adoption that is not finished.
     """
 
     __test__ = False  # for pytest, which goes by the name
@@ -115,6 +117,7 @@ class Testimony:
     endpoints: Sequence[Peer] = ()
     nodes: Sequence[str] = ()
     versions: Sequence[str] = ()
+    adoption: str = ""
 
     @property
     def has_api_server(self) -> bool:
@@ -133,6 +136,7 @@ def question(topology: Topology, *, all_nodes: bool = False) -> dict[str, Any]:
             _pool_secrets.RECORD,
             _authorization.PATH,
             *FIXED_SETTINGS,
+            ADOPTION,
         ],
         "storage": list(STORAGE),
         "programs": {
@@ -179,6 +183,7 @@ def parse(host: str, answer: Any) -> Testimony:
         endpoints=[Peer(**one) for one in answer["endpoints"]],
         nodes=answer["nodes"],
         versions=answer.get("versions", []),
+        adoption=contents.get(ADOPTION, ""),
     )
 
 

@@ -106,3 +106,6 @@ addons_ready_timeout: 180
 # PKI directory on the control node, and the passphrase of their keys. By default those of the role pki.
 addons_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 addons_pki_passphrase: "{{ pki_passphrase | default('') }}"
+
+# No settings: the playbooks of the collection pass these parameters to the role.
+__addons_api_address: 127.0.0.1  # of the API server that gets the RBAC rules

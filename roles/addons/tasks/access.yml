@@ -1,7 +1,7 @@
 ---
 - name: Apply the RBAC rules
   quorate.kubernetes.manifests:
-    server: "https://127.0.0.1:{{ cluster_topology.api.port }}"
+    server: "https://{{ __addons_api_address }}:{{ cluster_topology.api.port }}"
     pki_directory: "{{ addons_pki_directory }}"
     pki_passphrase: "{{ addons_pki_passphrase }}"
     templates: ["{{ addons_access_template }}"]

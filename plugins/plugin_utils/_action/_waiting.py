@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the base class of the actions that wait after a restore."""
+"""Private to quorate.kubernetes: the base class of the actions that run a module until the cluster has followed."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def _together(before: _api.Result, now: _api.Result) -> _api.Result:
     return {**now, "changed": bool(before.get("changed") or now.get("changed")), "diff": {"prepared": steps}}
 
 
-class RestoredAction(_api.ApiAction):
+class WaitingAction(_api.ApiAction):
     """Runs a module until it waits for nothing, and tells each execution when the first one has begun.
 
     Attributes:

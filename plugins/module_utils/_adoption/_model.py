@@ -1,0 +1,61 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: what a host records while it is adopted. Later versions have to read this record."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Callable, Mapping
+from typing import Any, TypedDict
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+
+DIRECTORY = "/var/lib/quorate/adoption"
+RECORD = f"{DIRECTORY}/state.json"
+
+BEGUN, ADOPTED, RETURNING, FINISHING = STAGES = ("begun", "adopted", "returning", "finishing")
+
+CONTROL_PLANE, ETCD, NODE = PARTS = ("control_plane", "etcd", "node")
+"""What changes its owner in one step, in the order of an adoption. kubeadm's API server only knows its own member, and ours knows all."""
+
+KUBEADM, MOVING, COLLECTION = OWNERS = ("kubeadm", "moving", "collection")
+
+STATIC_PODS: Mapping[str, tuple[str, ...]] = {
+    CONTROL_PLANE: ("kube-scheduler", "kube-controller-manager", "kube-apiserver"),
+    ETCD: ("etcd",),
+}
+SERVICES = ("containerd", "kubelet")
+"""The units that both owners have."""
+
+
+class Record(TypedDict):
+    stage: str
+    since: int  # when the adoption began, by the clock of the control node
+    owners: dict[str, str]  # of each part that the host has
+    fixed: dict[str, Any]  # the settings that must not change until the adoption is finished
+    daemon_sets: list[str]  # NAMESPACE/NAME of those that units replace
+    held: list[str]  # the packages that the adoption has put on hold
+    masks: list[str]  # the empty drop-ins that it has written
+    containers: dict[str, str]  # the IDs from before the node changed its owner
+
+
+class Observed(TypedDict):
+    record: Record | None
+    has_components: bool  # of the collection
+    down: list[str]  # the parts of a master whose port is closed
+    expired: list[str]  # certificates of kubeadm
+
+
+@dataclasses.dataclass(frozen=True)
+class Step:
+    words: str
+    do: Callable[[], object]
+
+
+def step(words: str, function: Callable[..., object], *arguments: Any) -> Step:
+    return Step(words, lambda: function(*arguments))
+
+
+def part_of(component: str) -> str:
+    return ETCD if component == "etcd" else CONTROL_PLANE if component in _component_table.of_role("masters") else NODE

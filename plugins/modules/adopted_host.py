@@ -1,0 +1,163 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: adopted_host
+short_description: Move a host between kubeadm and the collection
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - Stops and starts what kubeadm has set up, keeps copies of its files, and records how far the host has come. The other roles start the units.
+extends_documentation_fragment:
+  - quorate.kubernetes._attributes
+  - quorate.kubernetes._internal
+options:
+  admission:
+    description: What a new record says about the cluster.
+    type: dict
+    suboptions:
+      daemon_sets: {description: The DaemonSets that units replace., type: list, elements: str, required: true}
+      fixed: {description: The settings that must not change., type: dict, required: true}
+      since: {description: The time of the control node in seconds since the epoch., type: int, required: true}
+  host:
+    description: What the inventory says about the host.
+    type: dict
+    required: true
+    suboptions:
+      api_port: {description: Port of the API server., type: int, required: true}
+      etcd_directory: {description: Data directory of etcd., type: path, required: true}
+      is_master: {description: Whether it has a control plane and an etcd member., type: bool, required: true}
+      kubelet: {description: URL of its kubelet., type: str, required: true}
+      name: {description: Name of its Node., type: str, required: true}
+      timeout: {description: Seconds to wait for a start or a stop., type: int, required: true}
+  owner:
+    description: Who runs O(part) now.
+    type: str
+    choices: [kubeadm, collection]
+  part:
+    description: The part of the host that moves.
+    type: str
+    choices: [control_plane, etcd, node]
+  stage:
+    description: How far the whole cluster has come.
+    type: str
+    choices: [begun, adopted, returning, finishing]
+  state:
+    description: What to do.
+    type: str
+    required: true
+    choices:
+      observed: Change nothing.
+      begun: Keep copies of the configuration, write the record, and hold the packages.
+      staged: Record O(stage).
+      trusted: Give etcd and kubelet certificates that the components of the collection accept.
+      vacated: Stop the static pods of O(part), or hide the drop-ins of a node.
+      reinstated: Remove the units of O(part), and start what kubeadm had.
+      settled: Record O(owner).
+      returned: Remove the rest of the collection.
+      keyless: Delete the CA keys, and the credentials of kubeadm's components.
+      forgotten: Back up the record and the copies.
+"""
+
+EXAMPLES = r"""
+- name: Stop the static pod of etcd
+  quorate.kubernetes.adopted_host:
+    state: vacated
+    part: etcd
+    host: {name: m1, is_master: true, api_port: 6443, etcd_directory: /var/lib/etcd, kubelet: "https://192.0.2.11:10250", timeout: 180}
+"""
+
+RETURN = r"""
+plan:
+  description: The steps.
+  returned: success
+  type: list
+  elements: str
+observed:
+  description: The record, and what the next steps depend on.
+  returned: with O(state=observed)
+  type: dict
+restarted:
+  description: The containers that have got another ID while the node moved.
+  returned: with O(state=settled)
+  type: list
+  elements: str
+kubelet_started:
+  description: When kubelet has started, in seconds since the epoch.
+  returned: with O(state=reinstated)
+  type: int
+"""
+
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._adopted_host import AdoptedHost
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
+
+PLANS = {
+    "begun": AdoptedHost.begun,
+    "staged": AdoptedHost.staged,
+    "trusted": AdoptedHost.trusted,
+    "vacated": AdoptedHost.vacated,
+    "reinstated": AdoptedHost.reinstated,
+    "settled": AdoptedHost.settled,
+    "returned": AdoptedHost.returned,
+    "keyless": AdoptedHost.keyless,
+    "forgotten": AdoptedHost.forgotten,
+}
+HOST = {"api_port": "int", "etcd_directory": "path", "is_master": "bool", "kubelet": "str", "name": "str", "timeout": "int"}
+
+ARGUMENT_SPEC: dict[str, Any] = {
+    "admission": {
+        "type": "dict",
+        "options": {
+            "daemon_sets": {"type": "list", "elements": "str", "required": True},
+            "fixed": {"type": "dict", "required": True},
+            "since": {"type": "int", "required": True},
+        },
+    },
+    "host": {"type": "dict", "required": True, "options": {name: {"type": kind, "required": True} for name, kind in HOST.items()}},
+    "owner": {"type": "str", "choices": [_model.KUBEADM, _model.COLLECTION]},
+    "part": {"type": "str", "choices": list(_model.PARTS)},
+    "stage": {"type": "str", "choices": list(_model.STAGES)},
+    "state": {"type": "str", "required": True, "choices": ["observed", *PLANS]},
+}
+NEEDS = {"begun": ["admission"], "staged": ["stage"], "vacated": ["part"], "reinstated": ["part"], "settled": ["part", "owner"]}
+
+
+def work(host: AdoptedHost, params: Mapping[str, Any], *, apply: bool, result: dict[str, Any]) -> None:
+    if params["state"] == "observed":
+        result["observed"] = host.observed()
+        return
+    steps = list(PLANS[params["state"]](host))
+    words = [step.words for step in steps]
+    result.update(changed=bool(steps), plan=words, diff=_diff.of_plan(words))
+    for step in steps if apply else ():
+        step.do()
+    if params["state"] == "settled":
+        result["restarted"] = host.restarted()
+    elif params["state"] == "reinstated":
+        result["kubelet_started"] = int(_units.unit_states(["kubelet.service"])["kubelet.service"].activated)
+
+
+def main() -> None:
+    required_if = [("state", state, names) for state, names in NEEDS.items()]
+    module = _module.HostModule(argument_spec=ARGUMENT_SPEC, required_if=required_if, supports_check_mode=True)
+    host = AdoptedHost(module.params)
+    result: dict[str, Any] = {"changed": False, "plan": []}
+    # A module of a killed run may still work on this host.
+    with module.failing_on(_host.HostError, OSError, result=result), _files.locked("components", timeout=module.params["host"]["timeout"]):
+        work(host, module.params, apply=not module.check_mode, result=result)
+    for warning in host.warnings:
+        module.warn(f"{module.params['host']['name']}: {warning}")
+    module.exit_json(**result)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,118 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: adopted_objects
+short_description: Change the objects of a cluster that moves between kubeadm and the collection
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - The DaemonSets of kube-proxy and flannel leave each node that has the label C(quorate.io/adopted). They are deleted only at the end.
+extends_documentation_fragment:
+  - quorate.kubernetes._attributes
+  - quorate.kubernetes._attributes.action
+  - quorate.kubernetes._api
+  - quorate.kubernetes._internal
+options:
+  coredns:
+    description: Whether the collection manages CoreDNS after the adoption.
+    type: bool
+    default: false
+  daemon_sets:
+    description: The DaemonSets that units replace, as C(NAMESPACE/NAME).
+    type: list
+    elements: str
+    default: []
+  node:
+    description: The node that moves.
+    type: str
+  since:
+    description: When its kubelet has started, in seconds since the epoch. An older report of its readiness does not count.
+    type: int
+    default: 0
+  state:
+    description: What to do.
+    type: str
+    required: true
+    choices:
+      vacated: End the pods of the DaemonSets on O(node).
+      reinstated: Start them again, and wait until they and the node are ready.
+      adopted: Fail unless all nodes are adopted.
+      returned: Restore the DaemonSets. Fail if a node is still adopted.
+      revoked: Delete the RBAC rules of the collection.
+      finished: Delete the DaemonSets, and the objects with which kubeadm joins and upgrades hosts.
+  wait_timeout:
+    description: Seconds to wait.
+    type: int
+    default: 180
+"""
+
+EXAMPLES = r"""
+- name: End kube-proxy on one node
+  quorate.kubernetes.adopted_objects:
+    state: vacated
+    node: w1
+    daemon_sets: [kube-system/kube-proxy]
+"""
+
+RETURN = r"""
+waiting:
+  description: What is still missing.
+  returned: success
+  type: list
+  elements: str
+executions:
+  description: How many times the host was contacted.
+  returned: always
+  type: int
+"""
+
+import time
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._adopted_objects import AdoptedObjects
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+
+STATES = {
+    "vacated": AdoptedObjects.vacated,
+    "reinstated": AdoptedObjects.reinstated,
+    "adopted": AdoptedObjects.adopted,
+    "returned": AdoptedObjects.returned,
+    "revoked": AdoptedObjects.revoked,
+    "finished": AdoptedObjects.finished,
+}
+ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
+    **_client.API_OPTIONS,
+    "coredns": {"type": "bool", "default": False},
+    "daemon_sets": {"type": "list", "elements": "str", "default": []},
+    "node": {"type": "str"},
+    "since": {"type": "int", "default": 0},
+    "state": {"type": "str", "required": True, "choices": list(STATES)},
+    "wait_timeout": {"type": "int", "default": 180},
+}
+POLL_SECONDS = 0.5
+
+
+def main() -> None:
+    required_if = [("state", state, ["node"]) for state in ("vacated", "reinstated")]
+    module = _module.HostModule(argument_spec=ARGUMENT_SPEC, required_if=required_if, supports_check_mode=True)
+    (seconds, last), apply = _client.wait_part(module.params), not module.check_mode
+    end = time.monotonic() + seconds
+    with module.failing_on(_client.KubernetesError):
+        objects = AdoptedObjects(_client.client_of(module.params), module.params, apply=apply)
+        while (waiting := STATES[module.params["state"]](objects)) and apply and time.monotonic() < end:
+            time.sleep(POLL_SECONDS)
+    result = {"changed": bool(objects.words), "diff": _diff.of_plan(objects.words), "waiting": waiting if apply else []}
+    if result["waiting"] and last:
+        problem = f"After {module.params['wait_timeout']} s (adopt_timeout), {'; '.join(waiting)}."
+        module.fail_json(msg=f"{problem} See 'kubectl get pods --all-namespaces --output=wide', and run again.", **result)
+    module.exit_json(**result)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,43 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: adoption_plan
+short_description: Decide which hosts move between kubeadm and the collection, or refuse
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - Reads what M(quorate.kubernetes.adopted_host) has observed on all hosts, in the variable C(__adopt_observed). No host is contacted.
+extends_documentation_fragment:
+  - quorate.kubernetes._attributes.info_module
+  - quorate.kubernetes._attributes.action
+  - quorate.kubernetes._internal
+options:
+  confirmed:
+    description: The cluster name, with which the user confirms V(finish).
+    type: str
+    default: ""
+  goal:
+    description: What the playbook does. V(preflight) checks the hosts like M(quorate.kubernetes.preflight), but accepts what an adoption replaces.
+    type: str
+    required: true
+    choices: [adopt, rollback, finish, preflight]
+"""
+
+EXAMPLES = r"""
+- name: Decide which hosts go back to kubeadm
+  quorate.kubernetes.adoption_plan:
+    goal: rollback
+  run_once: true
+"""
+
+RETURN = r"""
+adoption:
+  description: The plan. C(plugins/plugin_utils/_adoption/_plan.py) describes its fields.
+  returned: unless O(goal=preflight)
+  type: dict
+"""

@@ -1,0 +1,43 @@
+---
+# Gives __adopt_part of this host to __adopt_owner.
+- name: Run the hook before_host
+  ansible.builtin.include_role:
+    name: quorate.kubernetes.cluster
+    tasks_from: run_hook
+  vars:
+    __cluster_hook: before_host
+    hook_step: "{{ __adopt_this.hook_step }}"
+  when: "'before_host' in cluster_topology.hooks"
+
+- name: Check that the cluster can do without it
+  ansible.builtin.include_tasks: guard.yml
+  when: __adopt_part != 'node' and not __adopt_was_down
+
+- name: Move the part, or return it to its former owner
+  block:
+    - name: Give it to the collection
+      ansible.builtin.include_tasks: to_collection.yml
+      when: __adopt_owner == 'collection'
+
+    - name: Give it to kubeadm
+      ansible.builtin.include_tasks: to_kubeadm.yml
+      when: __adopt_owner == 'kubeadm'
+  rescue:
+    - name: Undo the move
+      ansible.builtin.include_tasks: undo.yml
+
+- name: Stop if containers have restarted
+  ansible.builtin.fail:
+    msg: >-
+      This node has moved, but these containers have restarted meanwhile: {{ __adopt_settled.restarted | to_json }}. The run stops, because
+      other nodes might follow. 'kubectl describe pod' shows the cause. To go on, run the playbook again.
+  when: __adopt_settled.restarted | length > 0
+
+- name: Run the hook after_host
+  ansible.builtin.include_role:
+    name: quorate.kubernetes.cluster
+    tasks_from: run_hook
+  vars:
+    __cluster_hook: after_host
+    hook_step: "{{ __adopt_this.hook_step }}"
+  when: "'after_host' in cluster_topology.hooks"

@@ -1,0 +1,18 @@
+---
+- name: Read how far the host is adopted
+  quorate.kubernetes.adopted_host:
+    host: "{{ __adopt_host }}"
+    state: observed
+  register: __adopt_observed
+
+- name: Decide what is left to do
+  quorate.kubernetes.adoption_plan:
+    goal: "{{ __adopt_goal }}"
+    confirmed: "{{ adopt_confirmed }}"
+  # One plan for all hosts.
+  run_once: true
+  register: __adopt_decided
+
+- name: Survey the cluster, and import its keys
+  ansible.builtin.include_tasks: admit.yml
+  when: __adopt_plan.needs_admission

@@ -1,0 +1,41 @@
+---
+- name: Ask whether the member is healthy all the same
+  quorate.kubernetes.etcd_quorum:
+    action: confirm
+    name: "{{ inventory_hostname }}"
+    endpoints: "{{ cluster_topology.etcd_urls.values() | list }}"
+    ignore_alarms: [NOSPACE, CORRUPT]
+    required: false
+    wait: 0
+  register: __adopt_member
+  when: __adopt_part == 'etcd'
+
+- name: Check that the cluster can do without it
+  ansible.builtin.include_tasks: guard.yml
+  when: __adopt_part == 'etcd' and __adopt_member.allowed
+
+- name: Return it to kubeadm
+  ansible.builtin.include_tasks: to_kubeadm.yml
+  when: __adopt_owner == 'collection'
+
+- name: Return it to the collection
+  when: __adopt_owner == 'kubeadm'
+  block:
+    - name: Read the CAs
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.pki
+        tasks_from: authorities
+
+    - name: Observe the host again
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: observe
+
+    - name: Start the units again
+      ansible.builtin.include_tasks: to_collection.yml
+
+- name: Stop the run
+  ansible.builtin.fail:
+    msg: >-
+      Moving {{ __adopt_this.name }} of {{ inventory_hostname }} has failed, see the error above. It runs again as it did before.
+      Fix the cause, and run the playbook adopt or adopt_rollback.
