@@ -16,7 +16,7 @@ from .binaries import Builder
 from .conformance import command as conformance
 from .podman import Lab, parallel
 from .process import LabError, locked, print_status
-from .versions import ADDONS, ON_REQUEST, ONLY_FOR_TESTS, PACKAGES, packages_to_build
+from .versions import ADDONS, NEWEST, ON_REQUEST, ONLY_FOR_TESTS, PACKAGES, PREVIOUS, packages_to_build
 
 
 def parser() -> argparse.ArgumentParser:
@@ -51,6 +51,9 @@ def parser() -> argparse.ArgumentParser:
     destroy.add_argument("--inventory", type=Path, help="only the hosts of this inventory")
     destroy.add_argument("--cache", action="store_true", help="also remove the images, the keys and the programs")
     conformance.add_arguments(commands.add_parser("conformance", help="run Kubernetes' end-to-end tests on a cluster of the lab"))
+    kubeadm = commands.add_parser("kubeadm", help="build a cluster with kubeadm on empty hosts of the lab")
+    kubeadm.add_argument("--inventory", type=Path, required=True, help="inventory with the groups masters, workers and balancer")
+    kubeadm.add_argument("--upgrade", action="store_true", help="upgrade that cluster to the newest version")
     verbs = {
         "restart": "reboot a host",
         "kill": "power a host off without a shutdown",
@@ -67,6 +70,31 @@ def hosts_lock(cache: paths.Cache) -> contextlib.AbstractContextManager[None]:
     return locked(cache.lab / "hosts.lock", purpose="changing the lab's hosts")
 
 
+def run_builder(options: argparse.Namespace, cache: paths.Cache) -> None:
+    requested = {package: getattr(options, package) for package in PACKAGES}
+    packages = [item for item in packages_to_build(requested) if not options.only or item[0] in options.only]
+    if options.command == "lock":
+        Builder(cache).write_locks(packages)
+    else:
+        if not options.only:
+            unwanted = {*ON_REQUEST, *(() if options.tests else ONLY_FOR_TESTS)}
+            unwanted -= {*ADDONS, "metrics_server"} if options.addons else set()
+            packages = [item for item in packages if item[0] not in unwanted or requested[item[0]]]
+        builder = Builder(cache, find_downloads=lambda _missing: {}) if options.build else Builder(cache)
+        builder.ensure(packages, architectures=options.architecture or [platform.architecture()])
+
+
+def run_kubeadm(path: Path, cache: paths.Cache, *, upgrade: bool) -> None:
+    from .kubeadm import cluster, release  # only now, because they need PyYAML
+
+    target = cluster.of_inventory(path, cache)
+    version = (NEWEST if upgrade else PREVIOUS)["kubernetes"]
+    (target.upgrade if upgrade else target.build)(release.ensure(cache, version))
+    kubeconfig = (path if path.is_dir() else path.parent) / "kubeadm.kubeconfig"
+    target.write_kubeconfig(kubeconfig)
+    print_status(f"Kubernetes {version} is ready; its kubeconfig is {kubeconfig}")
+
+
 def run_command(options: argparse.Namespace) -> None:
     cache = paths.cache()
     lab = Lab(cache=cache, architecture=platform.architecture())
@@ -74,17 +102,7 @@ def run_command(options: argparse.Namespace) -> None:
     if options.command == "setup":
         setup.setup(cache, tests=options.tests)
     elif options.command in ("binaries", "lock"):
-        requested = {package: getattr(options, package) for package in PACKAGES}
-        packages = [item for item in packages_to_build(requested) if not options.only or item[0] in options.only]
-        if options.command == "lock":
-            Builder(cache).write_locks(packages)
-        else:
-            if not options.only:
-                unwanted = {*ON_REQUEST, *(() if options.tests else ONLY_FOR_TESTS)}
-                unwanted -= {*ADDONS, "metrics_server"} if options.addons else set()
-                packages = [item for item in packages if item[0] not in unwanted or requested[item[0]]]
-            builder = Builder(cache, find_downloads=lambda _missing: {}) if options.build else Builder(cache)
-            builder.ensure(packages, architectures=options.architecture or [platform.architecture()])
+        run_builder(options, cache)
     elif options.command == "runtimes":
         builder = Builder(cache, find_downloads=lambda missing: runtimes.builds(cache, missing))
         builder.ensure([*runtimes.VERSIONS.items()], architectures=[platform.architecture()])
@@ -98,6 +116,8 @@ def run_command(options: argparse.Namespace) -> None:
         print_status(f"{len(hosts)} hosts are reachable after {time.monotonic() - started:.1f} s")
     elif options.command == "conformance":
         conformance.run(options, cache)
+    elif options.command == "kubeadm":
+        run_kubeadm(options.inventory, cache, upgrade=options.upgrade)
     elif options.command == "destroy":
         lab.destroy(inventory=options.inventory and options.inventory.resolve(), delete_cache=options.cache)
     else:

@@ -126,13 +126,18 @@ def command() -> str:
     raise LabError("cannot read the inventory: ansible-inventory is not installed; create the virtual environment (.venv) first")
 
 
-def read(path: Path) -> list[Host]:
-    """The hosts of an inventory file or directory."""
+def listing_of(path: Path) -> dict[str, Any]:
+    """The output of ansible-inventory --list for an inventory file or directory."""
     if not path.exists():
         raise LabError(f"cannot read the inventory {path}: it does not exist")
     # With these settings Ansible ignores the files that runs write into the folder.
     environment = {**os.environ, "ANSIBLE_CONFIG": str(SETTINGS.parents[2] / "ansible.cfg")}
-    listing = json.loads(run([command(), "--inventory", str(path), "--list"], timeout=120, env=environment).stdout)
+    return dict(json.loads(run([command(), "--inventory", str(path), "--list"], timeout=120, env=environment).stdout))
+
+
+def read(path: Path) -> list[Host]:
+    """The hosts of an inventory file or directory."""
+    listing = listing_of(path)
     hosts = parse(listing)
     if names := without_ssh_key(listing):
         folder = (path if path.is_dir() else path.parent) / "group_vars/all"

@@ -23,7 +23,7 @@ TABLE = "inet quorate_e2e"
 LOCAL_NETWORKS = ("127.0.0.0/8", "224.0.0.0/24", "::1/128", "fe80::/10", "ff02::/16")
 
 
-def _ssh(host: Host, key: Path, *options: str) -> list[str]:
+def ssh_command(host: Host, key: Path, *options: str) -> list[str]:
     common = ("BatchMode=yes", "StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null", "LogLevel=ERROR", "ConnectTimeout=60")
     return ["ssh", "-F", "none", *(f"-o{option}" for option in (*common, *options)), "-i", str(key), f"root@{host.address}"]
 
@@ -31,7 +31,7 @@ def _ssh(host: Host, key: Path, *options: str) -> list[str]:
 @contextlib.contextmanager
 def tunnel(host: Host, *, key: Path, port: int) -> Iterator[None]:
     """Forward REGISTRY on the host to a port of this machine."""
-    command = _ssh(host, key, f"RemoteForward={REGISTRY_PORT} 127.0.0.1:{port}", "ExitOnForwardFailure=yes")
+    command = ssh_command(host, key, f"RemoteForward={REGISTRY_PORT} 127.0.0.1:{port}", "ExitOnForwardFailure=yes")
     # cat ends with its input, so the tunnel also closes if this process is killed.
     with subprocess.Popen([*command, "echo; cat"], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as child:
         try:
@@ -59,7 +59,7 @@ def firewall_rules(networks: Sequence[str]) -> str:
 @contextlib.contextmanager
 def isolated(host: Host, *, key: Path, pod_networks: Sequence[str]) -> Iterator[None]:
     """Let the host and its pods reach only its own networks and other pods. Some tests use public addresses and names as examples."""
-    ssh = _ssh(host, key)
+    ssh = ssh_command(host, key)
     links = json.loads(run([*ssh, "ip -json address"], timeout=120).stdout)
     own = [f"{address['local']}/{address['prefixlen']}" for link in links for address in link["addr_info"] if address["scope"] == "global"]
     run([*ssh, f"echo {shlex.quote(firewall_rules([*own, *pod_networks]))} | nft -f -"], timeout=120)

@@ -28,7 +28,7 @@ AGNHOST_LINKS = {"agnhost-2": "agnhost", "usr/bin/nc": "/bin/nc.openbsd"}
 NGINX = "daemon off;\nevents {}\nhttp { access_log /dev/stdout; server { listen 80; listen [::]:80; root /usr/share/nginx/html; } }\n"
 
 
-def _debian(build: Build, name: str, *, packages: Sequence[str] = (), links: Mapping[str, str] | None = None) -> tuple[Path, ...]:
+def debian(build: Build, name: str, *, packages: Sequence[str] = (), links: Mapping[str, str] | None = None) -> tuple[Path, ...]:
     def make(target: Path) -> None:
         layers.write_debian(target, packages=packages, links=links or {}, log=build.cache.build / f"e2e-{name}-image.log")
 
@@ -62,14 +62,14 @@ def _agnhost(build: Build, _tag: str) -> Image:
         "uploads/.keep": "",
         **AGNHOST_USERS,
     }
-    root = _debian(build, "agnhost", packages=AGNHOST_PACKAGES, links=AGNHOST_LINKS)
+    root = debian(build, "agnhost", packages=AGNHOST_PACKAGES, links=AGNHOST_LINKS)
     return Image((*root, _lab_image(build, "coredns"), _files(build, files)), entrypoint=("/agnhost",), command=("pause",))
 
 
 def _busybox(build: Build, _tag: str) -> Image:
     # Tests expect that sh passes on environment variables such as data-1. Bash does, but the shell of Debian's BusyBox drops them.
     # Another test expects an error message of BusyBox from /bin/sh. So Bash is only the first sh in PATH.
-    return Image(_debian(build, "busybox", packages=("bash",), links={"bin/sh": "busybox", "usr/bin/sh": "/bin/bash"}), command=("sh",))
+    return Image(debian(build, "busybox", packages=("bash",), links={"bin/sh": "busybox", "usr/bin/sh": "/bin/bash"}), command=("sh",))
 
 
 def _web_page(build: Build, name: str) -> Image:
@@ -79,7 +79,7 @@ def _web_page(build: Build, name: str) -> Image:
 
 def _nginx(build: Build, _tag: str) -> Image:
     settings = _files(build, {"etc/nginx/nginx.conf": NGINX})
-    return Image((*_debian(build, "nginx", packages=("nginx",)), settings), command=("nginx",))
+    return Image((*debian(build, "nginx", packages=("nginx",)), settings), command=("nginx",))
 
 
 def _nonewprivs(build: Build, _tag: str) -> Image:

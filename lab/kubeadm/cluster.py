@@ -1,0 +1,153 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs the commands of kubeadm's documentation on hosts of the lab, over SSH."""
+
+from __future__ import annotations
+
+import json
+import shlex
+import subprocess
+import time
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+
+import yaml
+
+from .. import inventory, podman
+from ..conformance.hosts import ssh_command
+from ..inventory import Host
+from ..paths import Cache
+from ..process import LabError, last_lines, print_status
+from . import settings
+from .release import Release
+
+ADMIN = "/etc/kubernetes/admin.conf"
+# Seconds for one command, and for a wait of kubectl.
+TIMEOUT = 900
+WAIT = "--timeout=300s"
+WORKLOADS = (("kube-system", "daemonset/kube-proxy"), ("kube-flannel", "daemonset/kube-flannel-ds"), ("kube-system", "deployment/coredns"))
+
+
+def of_inventory(path: Path, cache: Cache) -> Cluster:
+    """The cluster on the hosts of an inventory. Refuses all hosts but running ones of the lab."""
+    hosts = settings.layout(inventory.listing_of(path))
+    running = {container.host for container in podman.existing() if container.managed and container.running}
+    if missing := [host.name for host in (*hosts.nodes, hosts.balancer) if host not in running]:
+        raise LabError(f"the lab does not run {', '.join(missing)}; run 'python3 -m lab hosts --inventory {path}' first")
+    return Cluster(hosts, cache)
+
+
+class Cluster:
+    """A cluster of kubeadm, with stacked etcd and an external load balancer."""
+
+    def __init__(self, hosts: settings.Layout, cache: Cache) -> None:
+        self.hosts = hosts
+        self._cache = cache
+        self._first = hosts.masters[0]
+
+    def build(self, release: Release) -> None:
+        """Build the cluster on empty hosts, and wait until its nodes and DNS are ready."""
+        if used := [host.name for host in self.hosts.nodes if self._run(host, "find /etc -maxdepth 1 -name kubernetes")]:
+            raise LabError(f"cannot run kubeadm on {', '.join(used)}: /etc/kubernetes exists; replace the hosts with 'make hosts'")
+        self._start_balancer()
+        self._prepare(self._first, release)
+        printed: list[str] = []
+
+        # The other hosts get their files while kubeadm waits for the first control plane.
+        def begin(host: Host) -> None:
+            if host == self._first:
+                printed.append(self._kubeadm(host, "init --upload-certs", settings.init(self.hosts, release.versions)))
+                self._kubectl("create", "--validate=false", "--filename=-", stdin=settings.flannel(release.versions))
+            else:
+                self._prepare(host, release)
+
+        def join(hosts: Sequence[Host]) -> None:
+            for host in hosts:
+                self._kubeadm(host, "join", settings.join(self.hosts, host, init_output=printed[0]))
+
+        podman.parallel(begin, self.hosts.nodes)
+        # etcd accepts one learner at a time.
+        podman.parallel(join, [self.hosts.masters[1:], *((host,) for host in self.hosts.workers)])
+        self._wait_until_ready()
+
+    def upgrade(self, release: Release) -> None:
+        """Upgrade Kubernetes, etcd and CoreDNS: one node at a time, masters first, each with a drain."""
+
+        def deliver(host: Host) -> None:
+            self._install(host, [release.packages["kubeadm"]])
+            self._import_images(host, release)
+
+        podman.parallel(deliver, self.hosts.nodes)
+        stored = ("--namespace=kube-system", "configmap/kubeadm-config")
+        config = yaml.safe_load(self._kubectl("get", *stored, "--output=jsonpath={.data.ClusterConfiguration}"))
+        patch = {"data": {"ClusterConfiguration": yaml.safe_dump(settings.with_image_tags(config, release.versions))}}
+        self._kubectl("patch", *stored, f"--patch={json.dumps(patch)}")
+        upgraded = f"--for=jsonpath={{.status.nodeInfo.kubeletVersion}}=v{release.versions['kubernetes']}"
+        for host in self.hosts.nodes:
+            self._kubeadm(host, "upgrade apply --yes" if host == self._first else "upgrade node", settings.upgrade(release.versions))
+            self._kubectl("drain", host.name, "--ignore-daemonsets", WAIT)
+            self._install(host, [release.packages["kubelet"], release.packages["kubectl"]])
+            self._run(host, "systemctl restart kubelet")
+            for condition in (upgraded, "--for=condition=Ready"):
+                self._kubectl("wait", f"node/{host.name}", condition, WAIT)
+            self._kubectl("uncordon", host.name)
+        coredns = settings.image_names(release.versions)["coredns"]
+        self._kubectl("set", "image", "--namespace=kube-system", "deployment/coredns", f"coredns={coredns}")
+        self._wait_until_ready()
+
+    def write_kubeconfig(self, path: Path) -> None:
+        path.touch(mode=0o600)
+        path.write_text(self._run(self._first, f"cat {ADMIN}"), encoding="utf-8")
+
+    def _start_balancer(self) -> None:
+        command = "cat >/etc/haproxy/haproxy.cfg; systemctl unmask haproxy; systemctl restart haproxy"
+        self._run(self.hosts.balancer, command, stdin=settings.haproxy(self.hosts))
+
+    def _prepare(self, host: Host, release: Release) -> None:
+        self._run(host, "cat >/etc/sysctl.d/k8s.conf; sysctl --load=/etc/sysctl.d/k8s.conf", stdin=settings.SYSCTLS)
+        self._install(host, release.packages.values())
+        config = settings.containerd(self._run(host, "containerd config default"), release.versions)
+        self._run(host, "cat >/etc/containerd/config.toml; systemctl restart containerd", stdin=config)
+        self._import_images(host, release)
+        print_status(f"{host.name}: has its packages and images")
+
+    def _install(self, host: Host, packages: Iterable[Path]) -> None:
+        for package in packages:
+            self._run(host, f"mkdir -p /tmp/packages; cat >/tmp/packages/{package.name}", stdin=package)
+        self._run(host, "dpkg --install --force-hold /tmp/packages/*; rm -r /tmp/packages; apt-mark hold kubelet kubeadm kubectl")
+
+    def _import_images(self, host: Host, release: Release) -> None:
+        present, names = self._run(host, "ctr --namespace=k8s.io images list --quiet").split(), settings.image_names(release.versions)
+        for name, archive in {**release.node_images, **(release.master_images if host in self.hosts.masters else {})}.items():
+            if names[name] not in present:
+                self._run(host, "ctr --namespace=k8s.io images import --local -", stdin=archive)
+
+    def _wait_until_ready(self) -> None:
+        self._kubectl("wait", "--for=condition=Ready", *(f"node/{host.name}" for host in self.hosts.nodes), WAIT)
+        for namespace, name in WORKLOADS:
+            self._kubectl("rollout", "status", f"--namespace={namespace}", name, WAIT)
+
+    def _kubeadm(self, host: Host, verb: str, config: str) -> str:
+        started = time.monotonic()
+        output = self._run(host, f'file=$(mktemp); cat >"$file"; kubeadm {verb} --config="$file"; rm "$file"', stdin=config)
+        print_status(f"{host.name}: kubeadm {verb}: done in {time.monotonic() - started:.0f} s")
+        return output
+
+    def _kubectl(self, *words: str, stdin: str = "") -> str:
+        return self._run(self._first, shlex.join(["kubectl", f"--kubeconfig={ADMIN}", *words]), stdin=stdin)
+
+    def _run(self, host: Host, script: str, *, stdin: Path | str = "") -> str:
+        shared = ("ControlMaster=auto", "ControlPersist=60s", f"ControlPath={self._cache.sockets}/%r@%h")
+        command = [*ssh_command(host, self._cache.key, *shared), f"set -e; {script}"]
+        try:
+            if isinstance(stdin, Path):
+                with stdin.open("rb") as file:
+                    done = subprocess.run(command, stdin=file, capture_output=True, text=True, check=False, timeout=TIMEOUT)
+            else:
+                done = subprocess.run(command, input=stdin, capture_output=True, text=True, check=False, timeout=TIMEOUT)
+        except subprocess.TimeoutExpired as error:
+            raise LabError(f"{host.name}: {script} did not end within {TIMEOUT} s") from error
+        if done.returncode != 0:
+            raise LabError(f"{host.name}: {script} failed with code {done.returncode}:\n{last_lines(done.stderr or done.stdout)}")
+        return done.stdout
