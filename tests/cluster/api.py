@@ -126,3 +126,16 @@ class KubeconfigApi(Api):
         if (content := self._kubeconfig.read_bytes()) != self._content:
             self._context, self._content = connect(self._kubeconfig)._context, content
         return super().connection(timeout=timeout)
+
+
+class TokenApi(Api):
+    """A client with the server and CA of a kubeconfig, and a bearer token instead of its certificate."""
+
+    def __init__(self, kubeconfig: Path, token: str) -> None:
+        cluster = load_kubeconfig(kubeconfig)["cluster"]
+        context = ssl.create_default_context(cadata=decode_field(cluster, "certificate-authority-data"))
+        super().__init__(server=cluster["server"], context=context)
+        self._token = token
+
+    def request(self, path: str, *, headers: Mapping[str, str] | None = None, **options: Any) -> Response:
+        return super().request(path, headers={"Authorization": f"Bearer {self._token}", **(headers or {})}, **options)
