@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _model as adoption
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
 from tests.bench.played.cluster import ROOT, Cluster
 from tests.bench.played.host import Host
@@ -17,7 +18,9 @@ from tests.bench.played.host import Host
 STARTERS = {"heal_by_event", "watch_etcd", *(path.stem for path in ROOT.glob("playbooks/schedule_*.yml"))}
 # These contact no host.
 LOCAL = {"bundle", "check_bundle", "pin"}
-PLAYBOOKS = sorted({path.stem for path in ROOT.glob("playbooks/*.yml")} - STARTERS - LOCAL)
+PLAYBOOKS = sorted(
+    {path.stem for path in ROOT.glob("playbooks/*.yml")} - STARTERS - LOCAL - {"adopt_survey"}
+)  # it reads a cluster of kubeadm
 REPORTS = ("diagnose", "history", "status")
 OPTIONS = {"remove": ["--extra-vars=remove_hosts=w0002"]}
 LACKS = "The inventory lacks masters and etcd members that are running: m2 (198.18.0.11), m3 (198.18.0.12)"
@@ -83,6 +86,27 @@ def test_copy_of_pki_from_before_a_rotation_is_refused(cluster, command):
         master.state["components"]["kube-apiserver"]["named_keys"] = ["key-of-the-rotation"]
         master.save()
     assert "is older than the cluster: on m1, m2, m3, another key encrypts Secrets" in refusal(cluster, *command.split())
+
+
+def in_adoption(cluster, stage):
+    for name in cluster.groups["masters"]:
+        master = cluster.host(name)
+        master.state["contents"][adoption.RECORD] = json.dumps({"stage": stage})
+        master.save()
+    return cluster
+
+
+@pytest.mark.parametrize(
+    "command",
+    ["site --limit=w0001", *(pytest.param(one, marks=pytest.mark.long) for one in PLAYBOOKS if not one.startswith(("adopt", *REPORTS)))],
+)
+def test_half_adopted_cluster_is_refused(cluster, command):
+    assert "half adopted" in refusal(in_adoption(cluster, adoption.BEGUN), *command.split(), *OPTIONS.get(command, ()))
+
+
+@pytest.mark.parametrize("playbook", ["upgrade", *(pytest.param(one, marks=pytest.mark.long) for one in ("reset", "rotate_keys", "site"))])
+def test_way_back_to_kubeadm_is_not_cut_off(cluster, playbook):
+    assert "adopt_finish" in refusal(in_adoption(cluster, adoption.ADOPTED), playbook)
 
 
 @pytest.mark.long

@@ -1,0 +1,118 @@
+"""The order of an adoption, and what stops it."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import PARTS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption import _plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records._document import Document
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _adoption_findings
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Kind
+
+OWNERS = {"k": "kubeadm", "m": "moving", "c": "collection"}
+DRILLED = Document(backup={"time": 110, "keys": True}, drill={"time": 120, "begun": 115})
+
+
+def cluster(owners, stage="begun", *, absent=(), **observed):
+    """A word for each of m1, m2, m3, a1 and w2, with a letter for each part. Without a record, - is kubeadm's and + is ours."""
+    hosts = {}
+    for name, word in zip(("m1", "m2", "m3", "a1", "w2"), owners.split(), strict=False):
+        parts = dict(zip(PARTS[-len(word) :], map(OWNERS.get, word), strict=True))
+        record = {"stage": stage, "since": 100, "owners": parts, "daemon_sets": [f"of/{name}"]} if word.isalpha() else None
+        hosts[name] = {"record": record, "has_components": bool(set(word) - set("k-")), "down": [], "expired": []} | observed.get(name, {})
+    return _plan.Cluster(dict(sorted(hosts.items())), ["m1", "m2", "m3"], absent)
+
+
+@pytest.mark.parametrize(
+    ("goal", "owners", "masters", "nodes"),
+    [
+        (_plan.adopt, "- - - - -", "m1 m2 m3", "m1 m2 m3 a1 w2"),
+        (_plan.adopt, "cck kkk cmk k k", "m3 m2", "m1 m2 m3 a1 w2"),
+        (_plan.adopt, "cck ccc ccc k m", "", "w2 m1 a1"),
+        (_plan.adopt, "ccc ccc ccc c c", "", ""),
+        (_plan.rollback, "cck mkk kkk k k", "m2 m1", ""),
+        (_plan.rollback, "ccc ccm cck k k", "m1 m2 m3", "m2 m1"),
+        (_plan.rollback, "- - - - -", "", ""),
+    ],
+)
+def test_interrupted_move_comes_first(goal, owners, masters, nodes):
+    plan = goal(cluster(owners))
+    assert (plan.masters, plan.nodes) == (masters.split(), nodes.split())
+    assert not {"m1", "m2", "m3"} & set(plan.nodes[plan.alone :])
+
+
+def test_api_server_of_kubeadm_always_has_its_own_member():
+    assert _plan.adopt(cluster("kkk kkk kkk")).parts["m1"] == ["control_plane", "etcd"]
+    assert _plan.rollback(cluster("ccc ccc ccc")).parts["m1"] == ["etcd", "control_plane"]
+
+
+def test_only_what_is_down_moves_without_a_guard():
+    plan = _plan.rollback(cluster("cck cmk cck", m3={"down": ["etcd"]}))
+    assert (plan.masters, plan.down) == (["m3", "m2", "m1"], {"m1": [], "m2": [], "m3": ["etcd"]})
+
+
+@pytest.mark.parametrize(("owners", "surveys"), [("- - - -", True), ("kkk - kkk k", True), ("mkk kkk kkk k", False)])
+def test_cluster_is_surveyed_until_all_hosts_have_a_record(owners, surveys):
+    assert _plan.adopt(cluster(owners)).needs_admission is surveys
+
+
+@pytest.mark.parametrize(
+    ("goal", "given", "words"),
+    [
+        (_plan.adopt, cluster("kkk kkk kkk", absent=["w9"]), "lacks w9"),
+        (_plan.rollback, cluster("ccc ccc ccc", absent=["w9"]), "lacks w9"),
+        (_plan.adopt, cluster("+ + +"), "playbook site"),
+        (_plan.adopt, cluster("ccc ccc ccc", "finishing"), "playbook adopt_finish"),
+        (_plan.adopt, cluster("cck kkk kkk -"), "without a1"),
+        (_plan.adopt, cluster("kkk kkk kkk -", "returning"), "adopt_rollback"),
+        (_plan.rollback, cluster("ccc ccc ccc", "finishing"), "no way back"),
+        (_plan.rollback, cluster("+ + ccc", "adopted"), "no way back for m1, m2"),
+        (_plan.rollback, cluster("ccc ccc ccc", m2={"expired": ["/a.crt"]}), "/a.crt on m2"),
+    ],
+)
+def test_refusal(goal, given, words):
+    with pytest.raises(_plan.AdoptionError, match=words):
+        goal(given)
+
+
+@pytest.mark.parametrize(
+    ("stage", "records", "words"),
+    [
+        ("begun", DRILLED, "not complete"),
+        ("returning", DRILLED, "not complete"),
+        ("adopted", Document(), "no backup"),
+        pytest.param("adopted", Document(backup={"time": 90, "keys": True}, drill=DRILLED.drill), "no backup", id="earlier adoption"),
+        ("adopted", Document(backup={"time": 110, "keys": False}, drill=DRILLED.drill), "no keys"),
+        pytest.param("adopted", Document(backup={"time": 130, "keys": True}, drill=DRILLED.drill), "not passed", id="later backup"),
+        pytest.param("adopted", Document(backup=DRILLED.backup, drill={"time": 120, "begun": 125}), "not passed", id="failed drill"),
+    ],
+)
+def test_keys_stay_without_a_proven_backup(stage, records, words):
+    with pytest.raises(_plan.AdoptionError, match=words):
+        _plan.finish(cluster("ccc ccc ccc c", stage), records)
+
+
+def test_worker_neither_skips_the_drill_nor_names_what_is_deleted():
+    with pytest.raises(_plan.AdoptionError, match="no backup"):
+        _plan.finish(cluster("ccc ccc ccc +", "adopted"), Document())
+    assert _plan.finish(cluster("ccc ccc ccc c", "adopted"), DRILLED).daemon_sets == ["of/m1"]
+
+
+def test_last_step_goes_on_without_a_lost_master_and_reaches_it_later():
+    assert _plan.finish(cluster("ccc ccc", "adopted", absent=["m3"]), DRILLED).recorded == ["m1", "m2"]
+    assert _plan.finish(cluster("+ + ccc", "adopted"), Document()).recorded == ["m3"]
+
+
+@pytest.mark.parametrize(
+    ("records", "kinds"),
+    [
+        ([""], []),
+        (['{"stage": "adopted"}', ""], [Kind.ON_TRIAL]),
+        (['{"stage": "adopted"}', '{"stage": "returning"}'], [Kind.HALF_ADOPTED]),
+        (['{"stage": "finishing"}'], [Kind.UNFINISHED_ADOPTION]),
+        *(([text], [Kind.HALF_ADOPTED]) for text in ("{", "[]", '{"stage": []}')),
+    ],
+)
+def test_witness_tells_of_the_earliest_stage(records, kinds):
+    assert [one.kind for one in _adoption_findings.of_records(records)] == kinds
