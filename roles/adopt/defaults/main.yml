@@ -9,7 +9,7 @@ adopt_accept_downtime: false
 adopt_accept_differences: []
 
 # Confirms that adopt_finish ends the way back to kubeadm. Set it to the cluster name, for one run only, as an extra variable.
-adopt_confirm: ""
+adopt_confirmed: ""
 
 # Seconds to wait for a static pod or the pod of a DaemonSet to stop, or to become ready.
 adopt_timeout: 180

@@ -28,7 +28,7 @@ argument_specs:
         type: list
         elements: str
         default: []
-      adopt_confirm:
+      adopt_confirmed:
         description:
           - Confirms that C(adopt_finish) ends the way back to kubeadm. Set it to the cluster name, for one run only, as an extra variable.
         type: str

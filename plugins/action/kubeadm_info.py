@@ -1,0 +1,27 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action plugin of the module kubeadm_info. It parses the answer of the host, and takes the secrets out."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
+    _answer,
+    _reading,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
+
+_expressions.read_roles()
+
+
+class ActionModule(_reading.ReadingAction):
+    """Read a host of a kubeadm cluster."""
+
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        return self.read({"modules": _expressions.known().default("node_modules")}, task_vars)
+
+    def use(self, raw: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the signature of the base class
+        return {"changed": False, "answer": _answer.parsed(raw)}

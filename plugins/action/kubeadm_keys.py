@@ -1,0 +1,50 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action plugin of the module kubeadm_keys. It imports the keys of a master into pki_directory."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
+    _key_import,
+    _reading,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _workspace, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
+
+ARGUMENT_SPEC: dict[str, Any] = {
+    "allow_workspace": {"type": "bool", "default": False},
+    "passphrase": {"type": "str", "default": "", "no_log": True},
+    "pki_directory": {"type": "path", "required": True},
+}
+
+
+class ActionModule(_reading.ReadingAction):
+    """Import all keys, or none."""
+
+    ERRORS = (_authority.AuthorityError, _x509.X509Error, _local.LocalError, OSError)
+
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        return self.read({"private": True}, task_vars)
+
+    def use(self, raw: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        arguments = _arguments.validated(self, ARGUMENT_SPEC)
+        store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
+        master = self._task.delegate_to or task_vars["inventory_hostname"]
+        keys = _key_import.verified(raw, _reading.answer_of(task_vars["hostvars"], master) or {})
+        if _key_import.is_imported(store, keys):
+            return {"changed": False, "plan": []}
+        _workspace.refuse(store.directory, task_vars, allowed=arguments["allow_workspace"])
+        if not self._task.check_mode:
+            record = _key_import.scale(_cluster_topology.of(task_vars))
+            _key_import.write(store.directory, keys, passphrase=arguments["passphrase"], record=record)
+            _memory.follow(store)
+        plan = [f"import the CAs and keys of kubeadm into {store.directory}"]
+        self.notes.add(kind="folder", name=store.directory, action="write", details=plan, host=_journal.CONTROL_NODE)
+        return {"changed": True, "plan": plan, "diff": _diff.of_plan(plan)}

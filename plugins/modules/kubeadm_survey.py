@@ -1,0 +1,72 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: kubeadm_survey
+short_description: Propose an inventory for a kubeadm cluster
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - Decides what is carried over, what will differ, and what is refused. It fails if anything is refused. No host is contacted.
+  - It needs the results of M(quorate.kubernetes.kubeadm_info), registered as C(__adopt_read).
+extends_documentation_fragment:
+  - quorate.kubernetes._attributes
+  - quorate.kubernetes._attributes.action
+  - quorate.kubernetes._internal
+attributes:
+  check_mode:
+    support: full
+  diff_mode:
+    support: full
+  idempotent:
+    support: full
+options:
+  directory:
+    description:
+      - Where the inventory and the report are written. Copies of replaced files are kept in its directory C(.replaced).
+    type: path
+    default: ""
+  state:
+    description:
+      - V(written) writes the proposal.
+      - V(admitted) fails unless the inventory of the run has what is proposed. It needs the fact C(cluster_topology).
+    type: str
+    choices: [written, admitted]
+    default: written
+"""
+
+EXAMPLES = r"""
+- name: Write the inventory and the report
+  quorate.kubernetes.kubeadm_survey:
+    directory: surveyed
+  run_once: true
+"""
+
+RETURN = r"""
+plan:
+  description: The changes on the control node.
+  returned: if O(state=written)
+  type: list
+  elements: str
+  sample: [write /srv/surveyed/report.md]
+fixed:
+  description: For each host, the settings that cannot change before the adoption is finished.
+  returned: if O(state=admitted)
+  type: dict
+  sample: {m1: {etcd_data_directory: /var/lib/etcd}}
+daemon_sets:
+  description: The DaemonSets that units replace.
+  returned: if O(state=admitted)
+  type: list
+  elements: str
+  sample: [kube-system/kube-proxy]
+key_holder:
+  description: A master that has all private keys.
+  returned: if O(state=admitted)
+  type: str
+  sample: m1
+"""

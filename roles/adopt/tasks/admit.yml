@@ -1,0 +1,21 @@
+---
+- name: Read what kubeadm has set up
+  quorate.kubernetes.kubeadm_info:
+  register: __adopt_read
+
+- name: Compare the inventory with the cluster
+  quorate.kubernetes.kubeadm_survey:
+    state: admitted
+  # One verdict for the cluster.
+  run_once: true
+  register: __adopt_admitted
+
+- name: Import the CAs and keys
+  quorate.kubernetes.kubeadm_keys:
+    pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
+    passphrase: "{{ pki_passphrase | default('') }}"
+    allow_workspace: "{{ pki_allow_workspace | default(false) }}"
+  # One master sends them, and they become files of the control node.
+  run_once: true
+  delegate_to: "{{ __adopt_admitted.key_holder }}"
+  register: __adopt_imported
