@@ -123,6 +123,7 @@ CONTROL_NODE_PATHS = {
     "addons_cloud_files",
     "addons_files",
     "addons_network_files",
+    "adopt_survey_directory",
     "bundle_file",
     "bundle_programs",
     "cluster_plan_approved",

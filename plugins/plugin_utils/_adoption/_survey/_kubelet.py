@@ -59,7 +59,10 @@ NESTED = {
 OF_KUBERNETES = {"podPidsLimit": -1, "seccompDefault": False, "resolvConf": "/etc/resolv.conf"}
 """Defaults that the collection changes."""
 
-_DELETED = re.compile(rf"{DIRECTORY}/((super-admin|kubelet|scheduler|controller-manager)\.conf|pki(?!/ca\.crt$)(/.*)?)")
+_DELETED = re.compile(rf"{PKI}(/etcd)?(/|/[\w-]*ca\.key)?")
+"""adopt_finish keeps other files of kubeadm that a container mounts by their names."""
+
+_EXPIRING = re.compile(rf"{DIRECTORY}/([\w-]+\.conf|pki/.+\.key)")
 
 
 def settings(cluster: Cluster, host: Host) -> Iterator[Finding]:
@@ -117,7 +120,7 @@ def static_pods(_cluster: Cluster, host: Host) -> Iterator[Finding]:
                 f"The static pod {show(pod['name'])} mounts {show(deleted)}, but adopt_finish deletes the keys there",
                 f"Give it {DIRECTORY}/admin.conf, or credentials of its own",
             )
-        elif f"{DIRECTORY}/admin.conf" in pod["paths"]:
+        elif expiring := next(filter(_EXPIRING.fullmatch, pod["paths"]), ""):
             yield Differ(
-                f"The static pod {show(pod['name'])} uses admin.conf, which nothing renews. Replace it before it expires, and before rotate_ca."
+                f"The static pod {show(pod['name'])} uses {show(expiring)}, which nothing renews. Replace it before it expires, and before rotate_ca."
             )
