@@ -44,7 +44,7 @@ class ActionModule(_base.LocalAction):
         hostvars, admits = task_vars["hostvars"], arguments["state"] == "admitted"
         hosts = _cluster_topology.of(task_vars)["nodes"] if admits else sorted(task_vars["groups"]["all"])
         answers = {str(host): answer for host in hosts if (answer := _reading.answer_of(hostvars, host))}
-        master = next((hostvars[host] for host, answer in answers.items() if answer.get("pods")), {})
+        master: Mapping[str, Any] = next((hostvars[host] for host, answer in answers.items() if answer.get("pods")), {})
         proposal = _propose.propose(answers, _given.choices(master))
         if admits:
             return self._admit(proposal, task_vars)

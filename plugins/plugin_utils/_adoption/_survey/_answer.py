@@ -25,7 +25,7 @@ MALFORMED = (AttributeError, LookupError, RecursionError, TypeError, ValueError)
 _SECRET_NAME = re.compile(r"(?i).*(password|secret|token|psk)|auth")
 _SECRET_TABLES = ("headers", "header", "staticPodURLHeader")
 _SECRET_TEXT = re.compile(
-    r"(?im)PRIVATE KEY-----|(^|://)[^/\s:]+:[^/\s]+@(?!sha256:)|(password|secret|token|access_key)=|^\s*(aws_access_key|credentials|password|secret)\s"
+    r"(?im)PRIVATE KEY-----|://[^/\s]+@|(password|secret|token|access_key)=(?!true|false)|^\s*(aws_access_key|credentials|password|secret)\s"
 )
 
 
@@ -53,7 +53,7 @@ def parsed(raw: Mapping[str, Any]) -> dict[str, Any]:
 def document(text: str, name: str) -> dict[str, Any]:
     """The mapping in a file of YAML or JSON, with the types of JSON."""
     try:
-        found = next(filter(None, yaml.safe_load_all(text.expandtabs() if text.lstrip().startswith("{") else text)), {})
+        found: Any = next(filter(None, yaml.safe_load_all(text.expandtabs() if text.lstrip().startswith("{") else text)), {})
     except yaml.YAMLError:
         found = None
     if not isinstance(found, dict) or _text_values.size_problem(found):
@@ -62,7 +62,8 @@ def document(text: str, name: str) -> dict[str, Any]:
 
 
 def without_secrets(value: Any, name: str = "") -> Any:
-    if value and name in _SECRET_TABLES:
+    # A proxy may lack its scheme.
+    if (value and name in _SECRET_TABLES) or (name.endswith("_proxy") and "@" in str(value)):
         return SECRET
     if isinstance(value, Mapping):
         return {key: without_secrets(item, "" if name == "labels" else key) for key, item in value.items()}

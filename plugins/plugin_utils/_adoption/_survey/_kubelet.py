@@ -6,7 +6,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import (
@@ -47,7 +48,7 @@ REPLACED_FLAGS = (
     r"(bootstrap-)?kubeconfig|cert-dir|cgroup-driver|cloud-provider|config|container-runtime-endpoint|hostname-override|node-ip|pod-manifest-path"
     r"|register-with-taints|root-dir|rotate-(server-)?certificates|tls-(cert|private-key)-file"
 )
-NESTED = {
+NESTED: Mapping[str, Mapping[str, Any]] = {
     "authentication": {"anonymous": {"enabled": False}, "webhook": {"enabled": True}, "x509": {"clientCAFile": f"{PKI}/ca.crt"}},
     "authorization": {"mode": "Webhook"},
     "crashLoopBackOff": {},
