@@ -49,6 +49,7 @@ action_groups:
     - host_facts
     - host_reset
     - kubeadm_info
+    - kubeadm_keys
     - kubeadm_survey
     - kubeconfig
     - left_out
