@@ -29,6 +29,7 @@ options:
     required: true
     suboptions:
       api_port: {description: Port of the API server., type: int, required: true}
+      endpoint: {description: URL of all API servers., type: str, required: true}
       etcd_directory: {description: Data directory of etcd., type: path, required: true}
       is_master: {description: Whether it has a control plane and an etcd member., type: bool, required: true}
       kubelet: {description: URL of its kubelet., type: str, required: true}
@@ -54,7 +55,7 @@ options:
       observed: Change nothing.
       begun: Keep copies of the configuration, write the record, and hold the packages.
       staged: Record O(stage).
-      trusted: Give etcd and kubelet certificates that the components of the collection accept.
+      trusted: Give etcd and kubelet certificates that the components of the collection accept. Let the kubelet of a master use the endpoint.
       vacated: Stop the static pods of O(part), or hide the drop-ins of a node.
       reinstated: Remove the units of O(part), and start what kubeadm had.
       settled: Record O(owner).
@@ -68,7 +69,7 @@ EXAMPLES = r"""
   quorate.kubernetes.adopted_host:
     state: vacated
     part: etcd
-    host: {name: m1, is_master: true, api_port: 6443, etcd_directory: /var/lib/etcd, kubelet: "https://192.0.2.11:10250", timeout: 180}
+    host: "{{ __adopt_host }}"
 """
 
 RETURN = r"""
@@ -111,7 +112,15 @@ PLANS = {
     "keyless": AdoptedHost.keyless,
     "forgotten": AdoptedHost.forgotten,
 }
-HOST = {"api_port": "int", "etcd_directory": "path", "is_master": "bool", "kubelet": "str", "name": "str", "timeout": "int"}
+HOST = {
+    "api_port": "int",
+    "endpoint": "str",
+    "etcd_directory": "path",
+    "is_master": "bool",
+    "kubelet": "str",
+    "name": "str",
+    "timeout": "int",
+}
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "admission": {

@@ -99,6 +99,8 @@ class AdoptedHost:
             yield from _credentials.lend_to_etcd()
         if owners[_model.NODE] == _model.KUBEADM:
             yield from _credentials.lend_to_kubelet(self._host["kubelet"], timeout=self._host["timeout"])
+        if owners.get(_model.CONTROL_PLANE) == _model.KUBEADM:
+            yield from _credentials.detach_kubelet(self._host["endpoint"])
 
     def vacated(self) -> Iterator[Step]:
         if self._part == _model.NODE:

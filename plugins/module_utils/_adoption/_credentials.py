@@ -7,7 +7,8 @@ from __future__ import annotations
 
 import glob
 import os
-from collections.abc import Iterator
+import re
+from collections.abc import Iterable, Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _containers, _copies, _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _units
@@ -29,15 +30,29 @@ PEER, SERVING = f"{PKI}/etcd/peer", f"{KUBELET}/kubelet"
 LENT = {PEER: "/etc/etcd/pki/peer", SERVING: "/etc/kubernetes/kubelet/serving"}
 """Our members accept only peers with our common name, and our API servers verify kubelets. With our certificates, those of kubeadm pass."""
 
+OF_KUBELET = f"{CONFIGURATION}/kubelet.conf"
+
 RELOAD_SECONDS = 10
+RESTART = _model.step("restart kubelet", _units.systemctl, "restart", "kubelet.service")
 
 
 def _files_of(*pairs: str) -> list[str]:
     return [f"{pair}.{suffix}" for pair in pairs for suffix in ("key", "crt")]
 
 
+REPLACED = (*_files_of(*LENT), OF_KUBELET)
+
+
+def _ask(server: str) -> _http.Answer:
+    return _http.http_request(f"{server}/healthz", context=_http.tls_context(ca=f"{PKI}/ca.crt"))
+
+
+def _keep_once(paths: Iterable[str]) -> None:
+    _copies.keep(*(path for path in paths if not _copies.exists(path)))
+
+
 def _lend(pair: str) -> None:
-    _copies.keep(*(path for path in _files_of(pair) if not _copies.exists(path)))
+    _keep_once(_files_of(pair))
     contents = [_files.read_file(path) or b"" for path in _files_of(LENT[pair])]
     if not all(contents):
         raise _host.HostError(f"{LENT[pair]}.crt or its key is missing. Run again.")
@@ -52,22 +67,35 @@ def lend_to_etcd() -> Iterator[_model.Step]:
 
 
 def lend_to_kubelet(url: str, *, timeout: int) -> Iterator[_model.Step]:
-    def ask() -> _http.Answer:
-        return _http.http_request(f"{url}/healthz", context=_http.tls_context(ca=f"{PKI}/ca.crt"))
-
     def replace() -> None:
         _lend(SERVING)
-        if not _host.wait_until(lambda: ask().status != 0, timeout=RELOAD_SECONDS):
-            _units.systemctl("restart", "kubelet.service")
-            if not _host.wait_until(lambda: ask().status != 0, timeout=timeout):
-                raise _host.HostError(f"kubelet does not serve {SERVING}.crt at {url} ({ask().body}). See 'journalctl --unit kubelet'.")
+        if not _host.wait_until(lambda: _ask(url).status != 0, timeout=RELOAD_SECONDS):
+            RESTART.do()
+            if not _host.wait_until(lambda: _ask(url).status != 0, timeout=timeout):
+                raise _host.HostError(f"kubelet does not serve {SERVING}.crt at {url} ({_ask(url).body}). See 'journalctl --unit kubelet'.")
 
-    if not ask().status:
+    if not _ask(url).status:
         yield _model.step(f"replace {SERVING}.crt and its key", replace)
 
 
+def detach_kubelet(endpoint: str) -> Iterator[_model.Step]:
+    """The kubelet of a master knows only its own API server. If a run is killed while that is down, the pods there would leave their Services."""
+    text = _files.read_file(OF_KUBELET) or b""
+    wanted = re.sub(rb"(?m)^( +server: ).*$", lambda found: found[1] + endpoint.encode(), text)
+
+    def write() -> None:
+        _keep_once([OF_KUBELET])
+        _files.write_file(OF_KUBELET, wanted, mode="0600")
+
+    if wanted != text and _ask(endpoint).status:
+        yield _model.step(f"set the server in {OF_KUBELET} to {endpoint}", write)
+        yield RESTART
+
+
 def take_back() -> Iterator[_model.Step]:
-    return _copies.undo(filter(_copies.exists, _files_of(*LENT)))
+    yield from _copies.undo(filter(_copies.exists, REPLACED))
+    if _copies.exists(OF_KUBELET):
+        yield RESTART
 
 
 def expired() -> list[str]:
@@ -85,6 +113,6 @@ def obsolete() -> tuple[list[str], dict[str, str]]:
     # The originals go last, because the next run needs them to find the copies.
     of_authorities = sorted({*copies, *map(os.path.realpath, copies), *CA_KEYS}, key=lambda path: (path in CA_KEYS, path))
     others = [*_files_of(*PAIRS), f"{PKI}/sa.key", *KUBECONFIGS, *sorted(glob.glob(f"{KUBELET}/kubelet*"))]
-    others += [_copies.DIRECTORY + path for path in _files_of(*LENT)]
+    others += [_copies.DIRECTORY + path for path in REPLACED]
     used = {path: one.name for one in _containers.running() for path in one.mounts if path in others}
     return [path for path in (*others, *of_authorities) if os.path.lexists(path) and path not in used], used

@@ -4,6 +4,7 @@ __adopt_host:
   name: "{{ __adopt_self.name }}"
   is_master: "{{ 'master' in __adopt_self.kinds }}"
   api_port: "{{ cluster_topology.api.port }}"
+  endpoint: "{{ cluster_topology.api.endpoint }}"
   etcd_directory: "{{ etcd_data_directory | default('/var/lib/etcd') }}"
   kubelet: "https://{{ __adopt_self.address }}:{{ (workers_kubelet_config | default({}) | quorate.kubernetes.as_mapping).get('port') or 10250 }}"
   timeout: "{{ adopt_timeout }}"
