@@ -193,6 +193,7 @@ molecule: tested-binaries ## test whole clusters in containers: SCENARIO=name (d
 	@$(if $(filter runtimes,$(SCENARIO)),$(LAB) runtimes)
 	@$(if $(filter arm64,$(SCENARIO)),$(LAB) binaries --architecture arm64 --only $(ARM64_PACKAGES))
 	@$(if $(filter applications,$(SCENARIO)),$(LAB) binaries --addons; $(LAB) binaries --only runc --runc $(OLD_RUNC))
+	@$(if $(filter air_gap,$(SCENARIO)),$(LAB) binaries --addons)
 	@$(if $(filter large,$(SCENARIO)),$(LAB) binaries --only kwok)
 	@$(if $(filter manual,$(SCENARIO)),python -m tests.manual.tools)
 	QUORATE_TEST_INSTALL=$(INSTALL) tests/gate/molecule.sh $(or $(SCENARIO),$(CORE))

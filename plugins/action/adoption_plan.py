@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption import _fitness, _plan
@@ -67,6 +67,7 @@ class ActionModule(_base.LocalAction):
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "confirmed": {"type": "str", "default": ""},
         "goal": {"type": "str", "required": True, "choices": [*PLANS, "preflight"]},
+        "lost": {"type": "list", "elements": "str", "default": []},
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -75,9 +76,9 @@ class ActionModule(_base.LocalAction):
             _preflight(topology, task_vars["hostvars"])
             return {}
         try:
-            cluster = _cluster(topology, task_vars)
+            cluster = dataclasses.replace(_cluster(topology, task_vars), lost=arguments["lost"])
             plan = PLANS[goal](cluster)
-            if not plan.is_final:
+            if not (plan.is_final or plan.needs_admission):
                 _refuse_differences(cluster, topology, task_vars["hostvars"])
             if goal == "finish" and arguments["confirmed"] != topology["name"] and not self._task.check_mode:
                 raise _plan.AdoptionError(
@@ -86,6 +87,8 @@ class ActionModule(_base.LocalAction):
                 )
         except _plan.AdoptionError as error:
             raise _base.Refused(f"Nothing was changed, because {error}") from error
+        if cluster.absent:
+            self._display.warning(f"The disks of {show_hosts(cluster.absent)} keep kubeadm's keys. If one returns, run adopt_finish again.")
         if self._task.check_mode and goal != "finish":
             self._preview(plan, action="adopt" if goal == "adopt" else "give_back")
         return {"adoption": dataclasses.asdict(plan), "changed": bool(self.notes.changes)}

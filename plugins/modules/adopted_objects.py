@@ -30,6 +30,11 @@ options:
   node:
     description: The node that moves.
     type: str
+  nodes:
+    description: The nodes that have moved, for O(state=adopted).
+    type: list
+    elements: str
+    default: []
   since:
     description: When its kubelet has started, in seconds since the epoch. An older report of its readiness does not count.
     type: int
@@ -41,7 +46,7 @@ options:
     choices:
       vacated: End the pods of the DaemonSets on O(node).
       reinstated: Start them again, and wait until they and the node are ready.
-      adopted: Fail unless all nodes are adopted.
+      adopted: Keep the DaemonSets off O(nodes). Fail if another node is not adopted.
       returned: Restore the DaemonSets. Fail if a node is still adopted.
       revoked: Delete the RBAC rules of the collection.
       finished: Delete the DaemonSets, and the objects with which kubeadm joins and upgrades hosts.
@@ -91,6 +96,7 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     "coredns": {"type": "bool", "default": False},
     "daemon_sets": {"type": "list", "elements": "str", "default": []},
     "node": {"type": "str"},
+    "nodes": {"type": "list", "elements": "str", "default": []},
     "since": {"type": "int", "default": 0},
     "state": {"type": "str", "required": True, "choices": list(STATES)},
     "wait_timeout": {"type": "int", "default": 180},

@@ -26,6 +26,11 @@ options:
     type: str
     required: true
     choices: [adopt, rollback, finish, preflight]
+  lost:
+    description: Hosts that V(finish) goes on without.
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = r"""

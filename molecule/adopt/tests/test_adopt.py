@@ -10,6 +10,7 @@ import contextlib
 import json
 import os
 import re
+import shutil
 import ssl
 import subprocess
 import time
@@ -227,7 +228,7 @@ def assert_refused(untouched):
         with untouched(but=tuple(f"/var/lib/quorate/{name}" for name in ("history/", "digests.json", "artifact_digests.json"))):
             refused = run_playbook(*command, inventory=SURVEYED)
             assert refused.code != 0, refused.last_lines
-            assert re.search(reason, refused.flat_output.partition("fatal:")[2]), refused.last_lines
+            assert re.search(f"Nothing was changed.*{reason}", refused.flat_output), refused.last_lines
 
     return check
 
@@ -333,10 +334,39 @@ def test_killed_in_the_import_of_keys(probed):
         kill_playbook_when("adopt", inventory=SURVEYED, condition=lambda: any(SURVEYED.glob("pki/*/ca.key")))
 
 
-@pytest.mark.parametrize("step", KILLS)
-def test_killed_in(step, probed):
+def adopt_with_unknown_flag(variable, **settings):
+    failed = run_playbook("adopt", "-e", json.dumps({variable: {"no-such-flag": "1"}, **settings}), inventory=SURVEYED)
+    assert failed.code != 0
+    assert re.search("no-such-flag.*runs again as it did before", failed.flat_output), failed.last_lines
+
+
+@pytest.mark.parametrize("step", list(KILLS)[:3])
+def test_killed_before_etcd_moves(step, probed):
+    if step == "certificates":
+        # As if another control node went on. New CAs would take the cluster down.
+        shutil.rmtree(SURVEYED / "pki")
     with probed(f"adopt, killed in {step}"):
         kill("adopt", task=KILLS[step])
+
+
+def test_control_plane_that_fails_goes_back_to_kubeadm(hosts, probed):
+    with probed("adopt, with a wrong flag of the scheduler"):
+        adopt_with_unknown_flag("masters_scheduler_flags", masters_ready_timeout=20)
+    assert_kubeadm_runs_it(hosts)
+
+
+@pytest.mark.parametrize("step", list(KILLS)[3:])
+def test_killed_later(step, probed):
+    with probed(f"adopt, killed in {step}"):
+        kill("adopt", task=KILLS[step])
+
+
+def test_node_that_fails_goes_back_to_kubeadm(hosts, probed, assert_same_containers):
+    with probed("adopt, with a wrong flag of kubelet"):
+        adopt_with_unknown_flag("workers_kubelet_flags")
+    assert nodes_with_ready("k8s-app=kube-proxy") == nodes_with_ready("app=flannel") == NODES
+    assert active_units(hosts["m1"]) == set(CONTROL_PLANE)
+    assert_same_containers("app=shop", "k8s-app=kube-dns")
 
 
 def test_site_refuses_the_half_adopted_cluster(assert_refused):
@@ -357,6 +387,16 @@ def test_old_containers_run_and_a_new_one_starts(assert_adopted):
 def test_rollback_is_killed(probed):
     with probed("adopt_rollback, killed"):
         kill("adopt_rollback", task="Give kubeadm back etcd")
+
+
+def test_no_master_moves_while_another_api_server_is_down(hosts):
+    run_command(hosts["m3"], "systemctl kill --signal=STOP kube-apiserver")
+    try:
+        refused = run_playbook("adopt_rollback", "-e", "adopt_timeout=5", inventory=SURVEYED)
+    finally:
+        run_command(hosts["m3"], "systemctl kill --signal=CONT kube-apiserver")
+    assert (refused.code != 0, "other API servers is not ready (m3" in refused.flat_output) == (True, True), refused.last_lines
+    assert "kube-apiserver" in active_units(hosts["m1"])
 
 
 def test_rollback_completes(probed):

@@ -68,6 +68,7 @@ class AdoptedHost:
             "has_components": has_components,
             "down": [part for part in _model.STATIC_PODS if self._host["is_master"] and not self._pods(part).listens()],
             "expired": _credentials.expired() if record and has_components else [],
+            "missing": [_copies.DIRECTORY + path for path in (record["copied"] if record else ()) if not _copies.exists(path)],
         }
 
     def begun(self) -> Iterator[Step]:
@@ -75,10 +76,12 @@ class AdoptedHost:
         if record is None:
             owners = dict.fromkeys(_model.PARTS if self._host["is_master"] else [_model.NODE], _model.KUBEADM)
             new = {**self._options["admission"], "stage": _model.BEGUN, "owners": owners, "held": unheld, "masks": [], "containers": {}}
-            yield step(f"copy the configuration to {_copies.DIRECTORY}", _copies.keep, *_copies.files_in(_copies.SHARED))
+            new.update(copied=list(_copies.files_in(_copies.SHARED)), directories=_copies.directory_states())
+            yield step(f"copy the configuration to {_copies.DIRECTORY}", _copies.keep, *new["copied"])
             yield step("record the adoption", _files.write_json, _model.RECORD, new)
         else:
-            yield from self._note("the adoption", stage=_model.BEGUN, held=sorted({*record["held"], *unheld}))
+            admission = self._options["admission"] if self._options["admission"]["fixed"] else {}
+            yield from self._note("the adoption", **admission, stage=_model.BEGUN, held=sorted({*record["held"], *unheld}))
         yield from _services.mark("hold", unheld)
 
     def staged(self) -> Iterator[Step]:
@@ -86,7 +89,7 @@ class AdoptedHost:
         if stage == _model.ADOPTED:
             self._require_owner(_model.COLLECTION)
             if self._record["stage"] != stage and (names := _containers.restarted(self._record["containers"])):
-                self.warnings.append(f"These containers have restarted since their node was adopted: {', '.join(names)}.")
+                self.warnings.append(f"These containers have ended or restarted since their node was adopted: {', '.join(names)}.")
         return self._note(f"the stage {stage}", stage=stage)
 
     def _require_owner(self, wanted: str) -> None:
@@ -137,6 +140,7 @@ class AdoptedHost:
         yield from _credentials.take_back()
         files = [path for path in _reset_observe.observe(()).files if os.path.basename(path) not in OF_PODS]
         yield from _copies.undo(files)
+        yield from _copies.undo_directories(self._record["directories"])
         yield step("remove empty directories", _services.remove_empty_directories, [*files, *self._record["masks"]])
         yield from _services.mark("unhold", self._record["held"])
         yield step(f"remove the records in {_files.STATE_DIRECTORY}", _reset_apply.remove_records)

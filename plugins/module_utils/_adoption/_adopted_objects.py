@@ -5,12 +5,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import MANAGER as OF_MANIFESTS
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _objects_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._objects_plan import LABEL, REPLACED
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._objects_plan import LABEL
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan, _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._client import NODES, ApiPath, Resource
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
@@ -67,30 +67,33 @@ class AdoptedObjects:
     def _nodes(self, selector: str) -> list[str]:
         return [one["metadata"]["name"] for one in self._client.collection(NODES.path(), query={"labelSelector": selector})]
 
-    def vacated(self) -> list[str]:
+    def _exclude(self, nodes: Sequence[str]) -> None:
         for name, path, found in self._daemon_sets():
             self._merge(path, _objects_plan.excluding(found), f"keep the DaemonSet {name} off adopted nodes")
-        path, pods = NODES.path(name=self._options["node"]), self._pods()
-        if not _objects_plan.is_adopted(node := self._client.request("GET", path)):
-            replaced = _objects_plan.annotation(node, REPLACED) or " ".join(sorted(pods))
-            self._merge(path, {"metadata": {"labels": {LABEL: "true"}, "annotations": {REPLACED: replaced}}}, f"set the label {LABEL}")
+        for name in nodes:
+            if not _objects_plan.is_adopted(self._client.request("GET", NODES.path(name=name))):
+                self._merge(NODES.path(name=name), {"metadata": {"labels": {LABEL: "true"}}}, f"give {name} the label {LABEL}")
+
+    def vacated(self) -> list[str]:
+        self._exclude([self._options["node"]])
+        pods = self._pods()
         return [f"the pod {pod['metadata']['name']} has not ended" for pod in pods.values()]
 
     def reinstated(self) -> list[str]:
         path, pods = NODES.path(name=self._options["node"]), self._pods()
         if _objects_plan.is_adopted(node := self._client.request("GET", path)):
             self._merge(path, {"metadata": {"labels": {LABEL: None}}}, f"remove the label {LABEL}")
-        replaced = _objects_plan.annotation(node, REPLACED)
         staying = {name: pod for name, pod in pods.items() if not pod["metadata"].get("deletionTimestamp")}
-        waiting = [f"the DaemonSet {name} has no pod on this node" for name in (replaced or "").split() if name not in staying]
+        waiting = [f"the DaemonSet {name} has no pod on this node" for name in self._options["daemon_sets"] if name not in staying]
         waiting += _readiness.pod_problems(staying.values())
         waiting += filter(None, [_readiness.condition_problem(node, "Ready", since=self._options["since"])])
-        if replaced is not None and not waiting:
-            self._merge(path, {"metadata": {"annotations": {REPLACED: None}}}, f"remove the annotation {REPLACED}")
         return waiting
 
     def adopted(self) -> list[str]:
-        if others := self._nodes(f"!{LABEL}"):
+        """A restore may have taken the labels away."""
+        lacking = set(self._nodes(f"!{LABEL}"))
+        self._exclude(sorted(lacking.intersection(self._options["nodes"])))
+        if others := lacking.difference(self._options["nodes"]):
             raise _client.KubernetesError(
                 f"The nodes {show_hosts(others)} are not adopted. If the inventory lacks them, update it. If they have joined since the "
                 "adoption began, drain and delete them, or run adopt_rollback and begin again"
@@ -127,6 +130,6 @@ class AdoptedObjects:
         if left := [f"the DaemonSet {name} is still there" for name, _path, _found in self._daemon_sets() if self._apply]:
             return left
         for name in self._nodes(LABEL):
-            patch = {"metadata": {"labels": {LABEL: None}, "annotations": {REPLACED: None}}}
+            patch = {"metadata": {"labels": {LABEL: None}}}
             self._merge(NODES.path(name=name), patch, f"remove the label {LABEL} from {name}")
         return []

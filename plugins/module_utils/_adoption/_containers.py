@@ -34,11 +34,12 @@ class Container:
 
 def running() -> Iterator[Container]:
     for bundle in _bundles():
-        # A sandbox has no name, and a container may end at any time.
+        # A container may end at any time.
         with contextlib.suppress(KeyError, TypeError, ValueError):
             spec, pid = _files.read_json(f"{bundle}/config.json"), int(_files.read_file(f"{bundle}/init.pid") or b"")
             keys = ("sandbox-uid", "sandbox-namespace", "sandbox-name", "container-name")
-            uid, *names = (spec["annotations"][f"io.kubernetes.cri.{key}"] for key in keys)
+            annotations = {"io.kubernetes.cri.container-name": "(sandbox)", **spec["annotations"]}
+            uid, *names = (annotations[f"io.kubernetes.cri.{key}"] for key in keys)
             if started := _processes.started(pid):
                 mounts = tuple(one.get("source", "") for one in spec["mounts"])
                 yield Container("/".join(names), uid, os.path.basename(bundle), pid, started, mounts)
@@ -59,5 +60,8 @@ def steady() -> dict[str, str]:
 
 
 def restarted(before: Mapping[str, str]) -> list[str]:
-    """The containers that have another ID in the same pod."""
-    return sorted(one.name for one in running() if before.get(one.key, one.identity) != one.identity)
+    """The containers that have ended, although their pod still has its sandbox. That of a completed or deleted pod is stopped."""
+    now = {one.key: one.identity for one in running()}
+    pods = {key.rpartition(" ")[2] for key in now}
+    ended = (key.rpartition(" ") for key, identity in before.items() if now.get(key) != identity)
+    return sorted(name for name, _space, uid in ended if uid in pods)

@@ -5,8 +5,9 @@
 
 from __future__ import annotations
 
+import functools
 import os
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import UNIT_DIRECTORY
@@ -26,6 +27,22 @@ SHARED = (
     *(f"{UNIT_DIRECTORY}/{name}.service{suffix}" for name in _model.SERVICES for suffix in ("", ".d")),
 )
 """Where the roles may write over a file that exists."""
+
+
+DIRECTORIES = ("/etc/cni/net.d", "/var/lib/kubelet")
+"""The roles set their modes."""
+
+
+def directory_states() -> dict[str, list[str]]:
+    return {path: list(state) for path in DIRECTORIES if (state := _files.directory_state(path))}
+
+
+def undo_directories(former: Mapping[str, list[str]]) -> Iterator[_model.Step]:
+    for path, state in directory_states().items():
+        if former.get(path, state) != state:
+            mode, owner, group = former[path]
+            restore = functools.partial(_files.set_attributes, path, mode=mode, owner=owner, group=group)
+            yield _model.Step(f"restore owner and mode of {path}", restore)
 
 
 def files_in(paths: Iterable[str]) -> Iterator[str]:

@@ -112,7 +112,13 @@ def obsolete() -> tuple[list[str], dict[str, str]]:
     copies = [path for path in _copies.files_in([CONFIGURATION]) if os.path.getsize(path) in sizes and _files.read_file(path) in keys]
     # The originals go last, because the next run needs them to find the copies.
     of_authorities = sorted({*copies, *map(os.path.realpath, copies), *CA_KEYS}, key=lambda path: (path in CA_KEYS, path))
-    others = [*_files_of(*PAIRS), f"{PKI}/sa.key", *KUBECONFIGS, *sorted(glob.glob(f"{KUBELET}/kubelet*"))]
+    # Backup jobs and monitoring often use the certificates of etcd.
+    others = [
+        *_files_of(*(pair for pair in PAIRS if pair != f"{PKI}/etcd/server")),
+        f"{PKI}/sa.key",
+        *KUBECONFIGS,
+        *sorted(glob.glob(f"{KUBELET}/kubelet*")),
+    ]
     others += [_copies.DIRECTORY + path for path in REPLACED]
     used = {path: one.name for one in _containers.running() for path in one.mounts if path in others}
     return [path for path in (*others, *of_authorities) if os.path.lexists(path) and path not in used], used

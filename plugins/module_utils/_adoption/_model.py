@@ -35,6 +35,8 @@ class Record(TypedDict):
     owners: dict[str, str]  # of each part that the host has
     fixed: dict[str, Any]  # the settings that must not change until the adoption is finished
     daemon_sets: list[str]  # NAMESPACE/NAME of those that units replace
+    copied: list[str]  # the files of which it has made copies at its beginning
+    directories: dict[str, list[str]]  # mode, owner and group from before
     held: list[str]  # the packages that the adoption has put on hold
     masks: list[str]  # the empty drop-ins that it has written
     containers: dict[str, str]  # the IDs from before the node changed its owner
@@ -45,6 +47,7 @@ class Observed(TypedDict):
     has_components: bool  # of the collection
     down: list[str]  # the parts of a master whose port is closed
     expired: list[str]  # certificates of kubeadm
+    missing: list[str]  # copies that are lost
 
 
 @dataclasses.dataclass(frozen=True)

@@ -12,8 +12,6 @@ from typing import Any
 
 LABEL = "quorate.io/adopted"
 """Of the nodes on which units have replaced the pods of the DaemonSets."""
-REPLACED = "quorate.io/replaced-daemon-sets"
-"""An annotation of such a node. A rollback waits for these."""
 STRATEGY = "quorate.io/former-update-strategy"
 
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"

@@ -49,6 +49,7 @@ class Cluster:
     hosts: Mapping[str, Observed]
     masters: Sequence[str]
     absent: Sequence[str] = ()
+    lost: Sequence[str] = ()
 
     @property
     def records(self) -> dict[str, Record]:
@@ -79,7 +80,8 @@ def adopt(cluster: Cluster) -> Plan:
         raise AdoptionError("a rollback was interrupted in its last step. Run the playbook adopt_rollback first.")
     if unrecorded and not plan.is_untouched:
         raise AdoptionError(f"the adoption has begun without {show_hosts(unrecorded)}. Add hosts to the inventory after adopt_finish.")
-    return dataclasses.replace(plan, needs_admission=bool(unrecorded))
+    # Also after an interruption: until hosts have our certificates, only the import shows that pki has the CAs of this cluster.
+    return dataclasses.replace(plan, needs_admission=plan.is_untouched)
 
 
 def rollback(cluster: Cluster) -> Plan:
@@ -87,12 +89,20 @@ def rollback(cluster: Cluster) -> Plan:
     if cluster.finished:
         raise AdoptionError(f"there is no way back for {show_hosts(cluster.finished)}: adopt_finish has run, or kubeadm never had them.")
     if expired := [f"{one_line(one['expired'][0])} on {name}" for name, one in cluster.hosts.items() if one["expired"]]:
-        raise AdoptionError(f"certificates of kubeadm have expired, such as {expired[0]}. Renew them with kubeadm, or run adopt_finish.")
+        raise AdoptionError(
+            f"certificates of kubeadm have expired, such as {expired[0]}. Replace each by a new one for the same key, or run adopt_finish."
+        )
+    if lost := [f"{one_line(one['missing'][0])} on {name}" for name, one in cluster.hosts.items() if one["missing"]]:
+        raise AdoptionError(f"copies of kubeadm's files are missing, such as {lost[0]}. Bring them back from a backup of the host.")
     return _moves(cluster, to=KUBEADM)
 
 
 def finish(cluster: Cluster, records: Document) -> Plan:
-    """A limit is allowed, because a lost host can only be replaced afterwards."""
+    """A limit may leave out lost hosts, because they can only be replaced afterwards."""
+    if spared := [name for name in cluster.absent if name not in cluster.lost]:
+        raise AdoptionError(
+            f"{show_hosts(spared)} would keep kubeadm's keys. Run without --limit, or name lost hosts in cluster_lost_hosts."
+        )
     masters = [name for name in cluster.masters if name in cluster.hosts]
     if left := [name for name, one in cluster.hosts.items() if not _is_adopted(one)]:
         raise AdoptionError(f"the adoption of {show_hosts(left)} is not complete. Run the playbook adopt first.")
@@ -118,7 +128,9 @@ def _require_drill(records: Document, *, since: int) -> None:
 
 def _require_all(cluster: Cluster) -> None:
     if cluster.absent:
-        raise AdoptionError(f"this playbook needs all hosts, but lacks {show_hosts(cluster.absent)}. Run it without --limit.")
+        raise AdoptionError(
+            f"this playbook needs all hosts, but lacks {show_hosts(cluster.absent)}. Make them reachable, and run it without --limit."
+        )
 
 
 def _daemon_sets(cluster: Cluster) -> list[str]:

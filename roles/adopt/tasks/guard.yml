@@ -8,6 +8,7 @@
 - name: Wait until all other API servers are ready
   quorate.kubernetes.api_servers_info:
     servers: "{{ cluster_topology.api.servers | dict2items | rejectattr('key', 'equalto', inventory_hostname) | items2dict }}"
+    required: true
     wait: "{{ adopt_timeout }}"
 
 - name: Check that the other members keep their quorum
@@ -15,8 +16,7 @@
     action: restart
     name: "{{ inventory_hostname }}"
     endpoints: "{{ cluster_topology.etcd_urls.values() | list }}"
-    # With fewer than three, the survey has asked for adopt_accept_downtime.
-    downtime: "{{ cluster_topology.etcd | length }}"
+    downtime: "{{ cluster_topology.etcd | length if adopt_accept_downtime | bool else 1 }}"
     transfer_leadership: true
   when: __adopt_part == 'etcd'
 

@@ -13,6 +13,10 @@
   ansible.builtin.include_tasks: guard.yml
   when: __adopt_part != 'node' and not __adopt_was_down
 
+- name: Find an API server that is ready
+  ansible.builtin.include_tasks: find_master.yml
+  when: __adopt_part == 'node'
+
 - name: Move the part, or return it to its former owner
   block:
     - name: Give it to the collection
@@ -26,18 +30,14 @@
     - name: Undo the move
       ansible.builtin.include_tasks: undo.yml
 
+- name: Record the owner
+  ansible.builtin.import_tasks: record.yml
+  vars:
+    __adopt_new_owner: "{{ __adopt_owner }}"
+
 - name: Stop if containers have restarted
   ansible.builtin.fail:
     msg: >-
-      This node has moved, but these containers have restarted meanwhile: {{ __adopt_settled.restarted | to_json }}. The run stops, because
+      This node has moved, but these containers have ended or restarted meanwhile: {{ __adopt_settled.restarted | to_json }}. The run stops, because
       other nodes might follow. 'kubectl describe pod' shows the cause. To go on, run the playbook again.
   when: __adopt_settled.restarted | length > 0
-
-- name: Run the hook after_host
-  ansible.builtin.include_role:
-    name: quorate.kubernetes.cluster
-    tasks_from: run_hook
-  vars:
-    __cluster_hook: after_host
-    hook_step: "{{ __adopt_this.hook_step }}"
-  when: "'after_host' in cluster_topology.hooks"

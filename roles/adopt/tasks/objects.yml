@@ -7,6 +7,7 @@
     pki_passphrase: "{{ pki_passphrase | default('') }}"
     state: "{{ __adopt_objects.state }}"
     node: "{{ __adopt_self.name }}"
+    nodes: "{{ ansible_play_hosts | map('extract', cluster_topology.hosts, 'name') | list if __adopt_objects.state == 'adopted' else [] }}"
     since: "{{ __adopt_reinstated.kubelet_started | default(0) }}"
     daemon_sets: "{{ __adopt_daemon_sets }}"
     coredns: "{{ addons_coredns | default(true) }}"

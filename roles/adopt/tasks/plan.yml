@@ -9,6 +9,7 @@
   quorate.kubernetes.adoption_plan:
     goal: "{{ __adopt_goal }}"
     confirmed: "{{ adopt_confirmed }}"
+    lost: "{{ cluster_lost_hosts | default([]) | quorate.kubernetes.as_list }}"
   # One plan for all hosts.
   run_once: true
   register: __adopt_decided

@@ -8,13 +8,6 @@
 - name: Wait until the API server of this master is ready
   quorate.kubernetes.api_servers_info:
     servers: "{{ {inventory_hostname: cluster_topology.api.servers[inventory_hostname]} }}"
+    required: true
     wait: "{{ adopt_timeout }}"
   when: __adopt_part != 'node'
-
-- name: Record who runs {{ __adopt_this.name }}
-  quorate.kubernetes.adopted_host:
-    host: "{{ __adopt_host }}"
-    state: settled
-    part: "{{ __adopt_part }}"
-    owner: "{{ __adopt_new_owner }}"
-  register: __adopt_settled

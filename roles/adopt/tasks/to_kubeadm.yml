@@ -14,5 +14,3 @@
 
 - name: Wait until it works
   ansible.builtin.import_tasks: settle.yml
-  vars:
-    __adopt_new_owner: kubeadm

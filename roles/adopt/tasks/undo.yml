@@ -10,9 +10,16 @@
   register: __adopt_member
   when: __adopt_part == 'etcd'
 
+- name: Ask whether the API server is ready all the same
+  quorate.kubernetes.api_servers_info:
+    servers: {own: "{{ cluster_topology.api.servers[inventory_hostname] }}"}
+    wait: 0
+  register: __adopt_server
+  when: __adopt_part == 'control_plane'
+
 - name: Check that the cluster can do without it
   ansible.builtin.include_tasks: guard.yml
-  when: __adopt_part == 'etcd' and __adopt_member.allowed
+  when: (__adopt_part == 'etcd' and __adopt_member.allowed) or (__adopt_part == 'control_plane' and not __adopt_server.servers.own)
 
 - name: Return it to kubeadm
   ansible.builtin.include_tasks: to_kubeadm.yml
@@ -33,6 +40,11 @@
 
     - name: Start the units again
       ansible.builtin.include_tasks: to_collection.yml
+
+- name: Record the owner
+  ansible.builtin.import_tasks: record.yml
+  vars:
+    __adopt_new_owner: "{{ 'kubeadm' if __adopt_owner == 'collection' else 'collection' }}"
 
 - name: Stop the run
   ansible.builtin.fail:

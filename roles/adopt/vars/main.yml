@@ -11,7 +11,11 @@ __adopt_host:
 
 __adopt_plan: "{{ __adopt_decided.adoption }}"
 __adopt_daemon_sets: "{{ __adopt_admitted.daemon_sets if __adopt_plan.needs_admission else __adopt_plan.daemon_sets }}"
-__adopt_master: "{{ lookup('quorate.kubernetes.plan', 'survey.masters') | first }}"
+
+__adopt_masters: "{{ lookup('quorate.kubernetes.plan', 'survey.masters') }}"
+__adopt_ready_masters: "{{ __adopt_masters | reject('in', __adopt_not_ready) | list }}"
+__adopt_not_ready: "{{ __adopt_servers.servers | default({}) | dict2items | selectattr('value') | map(attribute='key') | list }}"
+__adopt_master: "{{ __adopt_ready_masters | first }}"
 
 __adopt_parts:
   control_plane: {name: the control plane, hook_step: restart_api_servers}

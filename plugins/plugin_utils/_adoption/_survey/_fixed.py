@@ -56,7 +56,6 @@ def settings(*, host: str, topology: Topology, variables: Mapping[str, Any]) -> 
     found = {
         **topology["fixed_settings"],
         **{f"the version of {package}": topology["versions"][package] for package in ("kubernetes", "etcd", "containerd")},
-        "the group masters": topology["masters"],
         "the role of the host": [kind for kind in KINDS if kind in own["kinds"]],
         "node_address": own["address"],
         "node_address_ipv6": own["address_ipv6"],

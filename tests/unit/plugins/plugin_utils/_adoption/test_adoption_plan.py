@@ -14,14 +14,20 @@ OWNERS = {"k": "kubeadm", "m": "moving", "c": "collection"}
 DRILLED = Document(backup={"time": 110, "keys": True}, drill={"time": 120, "begun": 115})
 
 
-def cluster(owners, stage="begun", *, absent=(), **observed):
+def cluster(owners, stage="begun", *, absent=(), lost=(), **observed):
     """A word for each of m1, m2, m3, a1 and w2, with a letter for each part. Without a record, - is kubeadm's and + is ours."""
     hosts = {}
     for name, word in zip(("m1", "m2", "m3", "a1", "w2"), owners.split(), strict=False):
         parts = dict(zip(PARTS[-len(word) :], map(OWNERS.get, word), strict=True))
         record = {"stage": stage, "since": 100, "owners": parts, "daemon_sets": [f"of/{name}"]} if word.isalpha() else None
-        hosts[name] = {"record": record, "has_components": bool(set(word) - set("k-")), "down": [], "expired": []} | observed.get(name, {})
-    return _plan.Cluster(dict(sorted(hosts.items())), ["m1", "m2", "m3"], absent)
+        hosts[name] = {
+            "record": record,
+            "has_components": bool(set(word) - set("k-")),
+            "down": [],
+            "expired": [],
+            "missing": [],
+        } | observed.get(name, {})
+    return _plan.Cluster(dict(sorted(hosts.items())), ["m1", "m2", "m3"], absent, lost)
 
 
 @pytest.mark.parametrize(
@@ -52,8 +58,10 @@ def test_only_what_is_down_moves_without_a_guard():
     assert (plan.masters, plan.down) == (["m3", "m2", "m1"], {"m1": [], "m2": [], "m3": ["etcd"]})
 
 
-@pytest.mark.parametrize(("owners", "surveys"), [("- - - -", True), ("kkk - kkk k", True), ("mkk kkk kkk k", False)])
-def test_cluster_is_surveyed_until_all_hosts_have_a_record(owners, surveys):
+@pytest.mark.parametrize(
+    ("owners", "surveys"), [("- - - -", True), ("kkk - kkk k", True), ("kkk kkk kkk k", True), ("mkk kkk kkk k", False)]
+)
+def test_cluster_is_surveyed_until_a_part_moves(owners, surveys):
     assert _plan.adopt(cluster(owners)).needs_admission is surveys
 
 
@@ -69,6 +77,8 @@ def test_cluster_is_surveyed_until_all_hosts_have_a_record(owners, surveys):
         (_plan.rollback, cluster("ccc ccc ccc", "finishing"), "no way back"),
         (_plan.rollback, cluster("+ + ccc", "adopted"), "no way back for m1, m2"),
         (_plan.rollback, cluster("ccc ccc ccc", m2={"expired": ["/a.crt"]}), "/a.crt on m2"),
+        (_plan.rollback, cluster("ccc ccc ccc", m2={"missing": ["/a.toml"]}), "/a.toml on m2"),
+        (lambda given: _plan.finish(given, DRILLED), cluster("ccc ccc", "adopted", absent=["m3"]), "m3 would keep"),
     ],
 )
 def test_refusal(goal, given, words):
@@ -100,7 +110,7 @@ def test_worker_neither_skips_the_drill_nor_names_what_is_deleted():
 
 
 def test_last_step_goes_on_without_a_lost_master_and_reaches_it_later():
-    assert _plan.finish(cluster("ccc ccc", "adopted", absent=["m3"]), DRILLED).recorded == ["m1", "m2"]
+    assert _plan.finish(cluster("ccc ccc", "adopted", absent=["m3"], lost=["m3"]), DRILLED).recorded == ["m1", "m2"]
     assert _plan.finish(cluster("+ + ccc", "adopted"), Document()).recorded == ["m3"]
 
 
