@@ -12,7 +12,7 @@ release_summary: |
   In a cloud, workers of pools join by themselves, a cloud controller manager looks after the nodes, and etcd gets new machines.
   Settings follow the size of the cluster, Events can have an etcd of their own, and a few broken workers do not stop a run.
   A lock on the cluster keeps the runs of several control nodes apart, and ``history`` says who has changed what.
-  ``adopt`` takes over a running kubeadm cluster in place, with a way back.
+  ``adopt`` takes over a running kubeadm cluster in place, with a way back. ``status`` lists the hardening that is off.
   ``diagnose`` writes one archive for a bug report.
   A cluster keeps its versions until ``upgrade``. ``pin`` adds the checksums of a new version, and ``bundle`` writes one archive for an air gap.
   The cluster keeps its own records. A bucket or a folder can keep the keys and the backups, and new clusters save daily snapshots.

@@ -37,6 +37,7 @@ SUBJECTS = {
     "Metrics and logs": "monitoring_* log_shipper_* node_journald_config",
     "Health checks": "status_* smoke_test_* diagnose_*",
     "Upgrades and reboots": "upgrade_* reboot_*",
+    "Adopting a kubeadm cluster": "adopt_*",
     "Removing hosts": "remove_* reset_* cluster_lost_hosts",
     "Teams and pipelines": "cluster_plan_* cluster_hooks cluster_history_length cluster_lock_majority pki_allow_workspace",
 }

@@ -424,6 +424,12 @@ def test_adoption_in_one_piece(probed, assert_adopted):
     assert_adopted()
 
 
+def test_adopted_cluster_is_healthy_and_keeps_its_way_back(assert_refused):
+    assert_unchanged(run("adopt"))
+    assert "adopt_finish" in run("status").flat_output
+    assert_refused("adopt", "-e", "masters_encryption=true", reason="masters_encryption")
+
+
 def test_finish_refuses_without_a_drill(assert_refused):
     assert_refused("adopt_finish", *CONFIRMED, reason="drill")
 
@@ -434,6 +440,12 @@ def test_backup_passes_the_drill(probed):
     with probed("backup and drill"):
         run("backup")
         run("drill")
+
+
+def test_finish_needs_a_confirmation_and_has_a_preview(assert_refused, hosts):
+    assert_refused("adopt_finish", reason="adopt_confirmed")
+    assert "delete /etc/kubernetes/pki/ca.key" in run("adopt_finish", "--check", "--diff").output
+    assert hosts["m1"].file("/etc/kubernetes/pki/ca.key").exists
 
 
 def test_finish_is_killed(probed):

@@ -207,8 +207,9 @@ SLICE = Finding(
 
 
 def report(refusals: Sequence[Finding]) -> str:
-    cause = "playbook" if all(one.kind in _adoption_findings.KINDS for one in refusals) else "checkout"
-    lines = [f"Nothing was changed, because this {cause} may harm the running cluster."]
+    lines = ["Nothing was changed, because this checkout may harm the running cluster."]
+    if all(one.kind in _adoption_findings.KINDS for one in refusals):
+        lines = ["Nothing was changed, because an adoption is not finished."]
     for number, one in enumerate(refusals, start=1):
         lines += [f"{number:>3}. {one.what}.", f"     -> {one.remedy}."]
     return "\n".join(lines)

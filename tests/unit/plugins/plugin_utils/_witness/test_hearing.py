@@ -67,7 +67,9 @@ def refused(hearing, purpose="change", **options):
 
 
 def stopped(hearing):
-    return [purpose for purpose in sorted(_hearing.ACCEPTED) if refused(hearing, purpose)]
+    """Without an adoption, adopt and upkeep have to be stopped by the same as change."""
+    assert refused(hearing, "adopt") == refused(hearing, "upkeep") == refused(hearing, "change")
+    return [purpose for purpose in sorted(_hearing.ACCEPTED.keys() - {"adopt", "upkeep"}) if refused(hearing, purpose)]
 
 
 def test_healthy_cluster_has_one_witness(world):
