@@ -31,7 +31,7 @@
         tasks_from: check
       vars:
         __cluster_run: "{{ cluster_topology.run }}"
-      when: hostvars[cluster_topology.masters | first]['__adopt_imported'] | default({}) is changed
+      when: hostvars[cluster_topology.masters | first]['__adopt_imported'] | default({}) is changed  # noqa: no-handler - for other hosts
 
 - name: Observe every host
   import_playbook: stages/observe_hosts.yml
