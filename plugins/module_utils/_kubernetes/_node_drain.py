@@ -12,6 +12,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
     _client,
+    _controllers,
     _drain_apply,
     _drain_plan,
     _node_apply,
@@ -39,6 +40,7 @@ def planned(nodes: _node_apply.Nodes) -> dict[str, Any]:
 
 def drained(nodes: _node_apply.Nodes) -> dict[str, Any]:
     """Cordon the nodes and evict their pods."""
+    _controllers.await_leader(nodes.client)
     draining, end = _draining(nodes), time.monotonic() + nodes.timeout
     at_start: dict[str, list[str]] = {}
 
