@@ -521,6 +521,12 @@ def test_restore(etcdctl):
     start_pod(api, "restored")
 
 
+def test_only_root_reads_the_snapshots_with_unencrypted_secrets(hosts):
+    """The cluster still stores Secrets as kubeadm did. The snapshots are then deleted, so that the search for secrets needs no exception."""
+    command = "find /var/lib/quorate -path '*/snapshots/*.db' -printf '%u:%m\\n' -delete"
+    assert {line for name in MASTERS for line in run_command(hosts[name], command).split()} == {"root:600"}
+
+
 def test_clients_were_served_in_every_phase():
     """A request to the API may need a retry, because kubeadm's API servers stop without a delay. DNS and the Service get none."""
     results = {(phase, name): one for phase, clients in kept("phases").items() for name, one in clients.items()}
