@@ -61,7 +61,7 @@ WHOLE_RANGE = $(shell python3 -c 'from lab import versions; print(*versions.whol
 ARM64_PACKAGES := agnhost cni_plugins containerd coredns flannel flannel_cni kubernetes pause runc
 
 # The scenarios in LONG run only with test-all and test-next.
-LONG := adopt air_gap applications arm64 cloud default distributions dual_stack events external heal journey kernel large manual members members_moved official one_master ordinary own_network policies pools reboot red_hat restore rotate runtimes server takeover team troubles upgrade_failure versions virtual_address
+LONG := adopt adopt_one_master air_gap applications arm64 cloud default distributions dual_stack events external heal journey kernel large manual members members_moved official one_master ordinary own_network policies pools reboot red_hat restore rotate runtimes server takeover team troubles upgrade_failure versions virtual_address
 SCENARIOS := $(patsubst molecule/%/molecule.yml,%,$(wildcard molecule/*/molecule.yml))
 CORE := $(filter-out $(LONG),$(SCENARIOS))
 # Of the programs that only tests need, `make test` builds these.
@@ -188,7 +188,7 @@ untimed-integration: venv
 
 .PHONY: molecule
 molecule: tested-binaries ## test whole clusters in containers: SCENARIO=name (default: all except the long ones)
-	@$(if $(filter upgrade% adopt air_gap journey manual own_network pools runtimes virtual_address,$(or $(SCENARIO),$(CORE))),$(LAB) binaries --kubernetes $(UPGRADE_FROM))
+	@$(if $(filter upgrade% adopt% air_gap journey manual own_network pools runtimes virtual_address,$(or $(SCENARIO),$(CORE))),$(LAB) binaries --kubernetes $(UPGRADE_FROM))
 	@$(if $(filter versions,$(SCENARIO)),$(LAB) binaries --kubernetes $(WHOLE_RANGE))
 	@$(if $(filter runtimes,$(SCENARIO)),$(LAB) runtimes)
 	@$(if $(filter arm64,$(SCENARIO)),$(LAB) binaries --architecture arm64 --only $(ARM64_PACKAGES))

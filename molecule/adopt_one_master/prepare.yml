@@ -1,0 +1,1 @@
+../adopt/prepare.yml
