@@ -15,7 +15,21 @@ import yaml
 
 ROOT = Path(__file__).resolve().parents[3]
 ROLES = sorted(path.name for path in ROOT.glob("roles/*") if path.name != "cluster")
-OPERATIONS = ("bundle", "diagnose", "drill", "heal", "pin", "reboot", "remove", "reset", "restore", "smoke_test", "status", "upgrade")
+OPERATIONS = (
+    "adopt",
+    "bundle",
+    "diagnose",
+    "drill",
+    "heal",
+    "pin",
+    "reboot",
+    "remove",
+    "reset",
+    "restore",
+    "smoke_test",
+    "status",
+    "upgrade",
+)
 PLAYBOOKS = {
     **{role: [role] for role in OPERATIONS},
     "monitoring": ["site", "monitoring"],

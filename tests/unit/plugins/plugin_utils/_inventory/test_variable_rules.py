@@ -146,6 +146,7 @@ CASES: dict[str, tuple[list[Any], list[Any]]] = {
     "smoke_test_sample": ([2, 10], [1, 0]),
     "status_backup_days": ([1, 7], [0, -1]),
     "status_drill_days": ([0, 30], [-1]),
+    "adopt_timeout": ([60, WEEK], [-1, WEEK + 1]),
     "drill_schedule": (["weekly", "Tue 10:00"], ["", "daily\nExecStart=x"]),
     "drill_snapshot": (["latest", "snapshots/20260101T000000Z.db"], ["a\nb"]),
     "drill_timeout": ([60, WEEK], [-1, WEEK + 1]),
