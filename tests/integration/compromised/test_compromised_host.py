@@ -34,7 +34,14 @@ WITHOUT_HOSTS = (
     "watch_etcd",
 )
 # The module that shows that these playbooks have reached a host. The others observe the hosts.
-WITHOUT_OBSERVATION = {"heal": "etcd_info", "history": "history_info", "kubeconfig": "manifests", "smoke_test": "smoke_test"}
+WITHOUT_OBSERVATION = {
+    "adopt": "adopted_host",
+    "adopt_survey": "kubeadm_info",
+    "heal": "etcd_info",
+    "history": "history_info",
+    "kubeconfig": "manifests",
+    "smoke_test": "smoke_test",
+}
 PLAYBOOKS = sorted(path.stem for path in (ROOT / "playbooks").glob("*.yml") if path.stem not in WITHOUT_HOSTS)
 
 OBSERVATION: dict[str, Any] = {
@@ -109,7 +116,7 @@ class ControlNode:
             self.inventory / name
             for name in ("pki", "status", ".status", ".snapshots/.cluster.json", "snapshots/.cluster.json", "anna.kubeconfig")
         ]
-        excluded = (*written, self.folder / "host", self.folder / "ansible")
+        excluded = (*written, self.folder / "surveyed/report.md", self.folder / "host", self.folder / "ansible")
         found = [path for path in self.folder.rglob("*") if path.is_file() and not any(path.is_relative_to(folder) for folder in excluded)]
         return {str(path): hashlib.sha256(path.read_bytes()).hexdigest() for path in found if not path.name.startswith(".quorate")}
 
