@@ -6,8 +6,14 @@
 
 #include <signal.h>
 #include <stddef.h>
+#include <string.h>
 
-int main(void) {
+int main(int count, char **arguments) {
+    // Before an upgrade, kubeadm waits for a Job that runs the image with this option.
+    if (count > 1 && strcmp(arguments[1], "-v") == 0) {
+        return 0;
+    }
+
     // In a pod with a shared PID namespace, orphans become children of this process. The kernel reaps them if SIGCHLD is ignored.
     signal(SIGCHLD, SIG_IGN);
 
