@@ -2,7 +2,7 @@
 # Reads a kubeadm cluster, and writes an inventory and a report: ansible-playbook -i INVENTORY quorate.kubernetes.adopt_survey
 # It changes no host. Any inventory will do that reaches all nodes. It fails if the cluster cannot be adopted.
 # Usual variables: adopt_survey_directory, adopt_accept_downtime
-# Manual: docs/reference/kubeadm.md
+# Manual: docs/adopt.md#survey-the-cluster
 - name: Survey the kubeadm cluster
   # localhost, so that an inventory without hosts is an error too. It comes last, so that the variables of a host name the directory.
   hosts: all:localhost

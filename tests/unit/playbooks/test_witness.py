@@ -18,9 +18,9 @@ from tests.bench.played.host import Host
 STARTERS = {"heal_by_event", "watch_etcd", *(path.stem for path in ROOT.glob("playbooks/schedule_*.yml"))}
 # These contact no host.
 LOCAL = {"bundle", "check_bundle", "pin"}
-PLAYBOOKS = sorted(
-    {path.stem for path in ROOT.glob("playbooks/*.yml")} - STARTERS - LOCAL - {"adopt_survey"}
-)  # it reads a cluster of kubeadm
+# It reads a cluster of kubeadm.
+SURVEY = {"adopt_survey"}
+PLAYBOOKS = sorted({path.stem for path in ROOT.glob("playbooks/*.yml")} - STARTERS - LOCAL - SURVEY)
 REPORTS = ("diagnose", "history", "status")
 OPTIONS = {"remove": ["--extra-vars=remove_hosts=w0002"]}
 LACKS = "The inventory lacks masters and etcd members that are running: m2 (198.18.0.11), m3 (198.18.0.12)"
