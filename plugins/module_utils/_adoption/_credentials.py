@@ -10,13 +10,12 @@ import os
 import re
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _containers, _copies, _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _containers, _copies, _model, _survey_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _units
 
-CONFIGURATION, KUBELET = "/etc/kubernetes", "/var/lib/kubelet/pki"
-PKI = f"{CONFIGURATION}/pki"
+CONFIGURATION, PKI, KUBELET = _survey_model.DIRECTORY, _survey_model.PKI, "/var/lib/kubelet/pki"
 
-CA_KEYS = tuple(f"{PKI}/{name}.key" for name in ("ca", "etcd/ca", "front-proxy-ca"))
+CA_KEYS = tuple(f"{PKI}/{name}.key" for name in _survey_model.AUTHORITIES.values())
 PAIRS = tuple(
     f"{PKI}/{name}"
     for name in ("apiserver", "apiserver-etcd-client", "apiserver-kubelet-client", "front-proxy-client", "etcd/peer", "etcd/server")
@@ -115,7 +114,7 @@ def obsolete() -> tuple[list[str], dict[str, str]]:
     # Backup jobs and monitoring often use the certificates of etcd.
     others = [
         *_files_of(*(pair for pair in PAIRS if pair != f"{PKI}/etcd/server")),
-        f"{PKI}/sa.key",
+        f"{PKI}/{_survey_model.TOKEN_KEY}",
         *KUBECONFIGS,
         *sorted(glob.glob(f"{KUBELET}/kubelet*")),
     ]

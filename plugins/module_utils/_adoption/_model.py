@@ -19,7 +19,7 @@ BEGUN, ADOPTED, RETURNING, FINISHING = STAGES = ("begun", "adopted", "returning"
 CONTROL_PLANE, ETCD, NODE = PARTS = ("control_plane", "etcd", "node")
 """What changes its owner in one step, in the order of an adoption. kubeadm's API server only knows its own member, and ours knows all."""
 
-KUBEADM, MOVING, COLLECTION = OWNERS = ("kubeadm", "moving", "collection")
+KUBEADM, MOVING, COLLECTION = ("kubeadm", "moving", "collection")
 
 STATIC_PODS: Mapping[str, tuple[str, ...]] = {
     CONTROL_PLANE: ("kube-scheduler", "kube-controller-manager", "kube-apiserver"),
