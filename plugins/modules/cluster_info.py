@@ -147,7 +147,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _observe as _addons
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client as _etcd_client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client as _kubernetes_client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state, _drain_apply, _node_plan, _readiness
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state, _lease, _node_plan, _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _observe, _reader
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
@@ -171,14 +171,13 @@ EMPTY: dict[str, dict[str, Any]] = {
     "risks": {"deprecated": [], "webhooks": [], "blocked_pods": []},
     "addons": {"addons": []},
 }
-LEASES = _kubernetes_client.Resource("/apis/coordination.k8s.io/v1", "leases", namespaced=True)
 WEBHOOKS = tuple(
     _kubernetes_client.Resource("/apis/admissionregistration.k8s.io/v1", plural, namespaced=False)
     for plural in ("mutatingwebhookconfigurations", "validatingwebhookconfigurations")
 )
 WORKLOADS = {
-    "Deployment": _kubernetes_client.Resource("/apis/apps/v1", "deployments", namespaced=True),
-    "DaemonSet": _drain_apply.DAEMON_SETS,
+    "Deployment": _kubernetes_client.DEPLOYMENTS,
+    "DaemonSet": _kubernetes_client.DAEMON_SETS,
 }
 ADDONS_NAMESPACE = "kube-system"
 
@@ -221,7 +220,7 @@ class Cluster:
         leases = {}
         for name in _cluster_state.CONTROLLERS:
             try:
-                leases[name] = server.get(LEASES.path(name=name, namespace=_cluster_state.LEASE_NAMESPACE)) or {}
+                leases[name] = server.get(_lease.LEASES.path(name=name, namespace=_cluster_state.LEASE_NAMESPACE)) or {}
             except _kubernetes_client.KubernetesError as error:
                 self.unread.append(f"the leader of {name}: {error}")
         return {"leaders": _cluster_state.holders(leases)}

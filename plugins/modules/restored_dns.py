@@ -87,10 +87,6 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
 }
 
 NAMESPACE = "kube-system"
-SERVICES = _client.Resource("/api/v1", "services", namespaced=True)
-DEPLOYMENTS = _client.Resource("/apis/apps/v1", "deployments", namespaced=True)
-SLICES = _client.Resource("/apis/discovery.k8s.io/v1", "endpointslices", namespaced=True)
-POLICIES = _client.Resource("/apis/networking.k8s.io/v1", "networkpolicies", namespaced=True)
 PROBE = {"apiVersion": "v1", "kind": "Service", "metadata": {"generateName": "quorate-restore-"}, "spec": {"ports": [{"port": 9}]}}
 FOLLOW_SECONDS = 1.5
 """For a server to see a new Service."""
@@ -124,7 +120,9 @@ class RestoredDns:
 
     def _lagging(self) -> Optional[dict[str, str]]:
         """The problem of each pod that does not follow the API. None if there is no server."""
-        slices = self._client.collection(SLICES.path(namespace=NAMESPACE), query={"labelSelector": "kubernetes.io/service-name=kube-dns"})
+        slices = self._client.collection(
+            _client.ENDPOINT_SLICES.path(namespace=NAMESPACE), query={"labelSelector": "kubernetes.io/service-name=kube-dns"}
+        )
         servers = _dns.servers(slices)
         if not servers:
             return None
@@ -137,13 +135,13 @@ class RestoredDns:
 
     def _may_be_out_of_reach(self) -> bool:
         is_ours = self._options["managed"] and not self._options["own_network"]
-        return not is_ours or bool(self._client.collection(POLICIES.path(namespace=NAMESPACE)))
+        return not is_ours or bool(self._client.collection(_client.NETWORK_POLICIES.path(namespace=NAMESPACE)))
 
     def _ask(self, servers: list[_dns.Server]) -> dict[_dns.Server, str]:
         """Each time for another Service, because a server remembers for a while that a name did not exist."""
         if not servers:
             return {}
-        service = self._client.request("POST", SERVICES.path(namespace=NAMESPACE), body=PROBE)
+        service = self._client.request("POST", _client.SERVICES.path(namespace=NAMESPACE), body=PROBE)
         try:
             time.sleep(FOLLOW_SECONDS)
             name, address = f"{service['metadata']['name']}.{NAMESPACE}.svc.{self._options['domain']}", service["spec"]["clusterIP"]
@@ -151,11 +149,11 @@ class RestoredDns:
             with concurrent.futures.ThreadPoolExecutor(len(queries)) as pool:
                 return dict(zip(servers, pool.map(_dns.problem, queries)))
         finally:
-            self._client.delete(SERVICES.path(name=service["metadata"]["name"], namespace=NAMESPACE))
+            self._client.delete(_client.SERVICES.path(name=service["metadata"]["name"], namespace=NAMESPACE))
 
     def _restart_one(self, lagging: Mapping[str, str]) -> list[str]:
         """Delete the next pod, if one may go now. Returns what is missing of the Deployment."""
-        deployment = self._client.get(DEPLOYMENTS.path(name="coredns", namespace=NAMESPACE))
+        deployment = self._client.get(_client.DEPLOYMENTS.path(name="coredns", namespace=NAMESPACE))
         if deployment is None:
             return []
         pods = self._client.collection(_client.PODS.path(namespace=NAMESPACE), query={"labelSelector": "k8s-app=kube-dns"})

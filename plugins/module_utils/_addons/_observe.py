@@ -14,13 +14,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 if TYPE_CHECKING:
     from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Addons
 
-DEPLOYMENTS = _client.Resource("/apis/apps/v1", "deployments", namespaced=True)
 MISSING = "it does not exist"
 
 
 def observe(client: _client.Client) -> Addons:
     texts = records(client)
-    deployments = client.collection(DEPLOYMENTS.path(namespace=_model.NAMESPACE), query={"labelSelector": "k8s-app"})
+    deployments = client.collection(_client.DEPLOYMENTS.path(namespace=_model.NAMESPACE), query={"labelSelector": "k8s-app"})
     return {
         "records": texts,
         "unhealthy": {

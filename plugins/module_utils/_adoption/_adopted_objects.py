@@ -16,8 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._cl
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 
 MANAGER, SYSTEM = "quorate-adoption", "kube-system"
-DAEMON_SETS = Resource("/apis/apps/v1", "daemonsets", namespaced=True)
-COREDNS = Resource("/apis/apps/v1", "deployments", namespaced=True).path(name="coredns", namespace=SYSTEM)
+COREDNS = _client.DEPLOYMENTS.path(name="coredns", namespace=SYSTEM)
 BINDINGS = Resource("/apis/rbac.authorization.k8s.io/v1", "clusterrolebindings", namespaced=False)
 ACCESS = (
     BINDINGS,
@@ -56,7 +55,10 @@ class AdoptedObjects:
             self.words.append(f"delete {path}")
 
     def _daemon_sets(self) -> list[tuple[str, ApiPath, dict[str, Any]]]:
-        paths = {one: DAEMON_SETS.path(namespace=one.partition("/")[0], name=one.partition("/")[2]) for one in self._options["daemon_sets"]}
+        paths = {
+            one: _client.DAEMON_SETS.path(namespace=one.partition("/")[0], name=one.partition("/")[2])
+            for one in self._options["daemon_sets"]
+        }
         return [(name, path, found) for name, path in paths.items() if (found := self._client.get(path))]
 
     def _pods(self) -> dict[str, dict[str, Any]]:

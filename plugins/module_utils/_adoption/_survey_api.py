@@ -17,9 +17,6 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 
 ADMIN = f"{DIRECTORY}/admin.conf"
 SYSTEM = "kube-system"
-DAEMON_SETS = _client.Resource("/apis/apps/v1", "daemonsets", namespaced=True)
-DEPLOYMENTS = _client.Resource("/apis/apps/v1", "deployments", namespaced=True)
-SERVICES = _client.Resource("/api/v1", "services", namespaced=True)
 FLANNEL_ADDRESS = "flannel.alpha.coreos.com/public-ip"
 
 
@@ -33,7 +30,7 @@ def observe(server: str) -> dict[str, Any]:
     def one(resource: _client.Resource, name: str) -> dict[str, Any]:
         return client.get(resource.path(name=name, namespace=SYSTEM)) or {}
 
-    daemon_sets, dns = every(DAEMON_SETS), one(DEPLOYMENTS, "coredns")
+    daemon_sets, dns = every(_client.DAEMON_SETS), one(_client.DEPLOYMENTS, "coredns")
     settings = one(_client.CONFIG_MAPS, "kubeadm-config").get("data", {}).get("ClusterConfiguration", "")
     endpoint = "".join(re.findall(r"""(?m)^controlPlaneEndpoint: *["']?([^\s"']*)""", settings))
     return {
@@ -46,8 +43,8 @@ def observe(server: str) -> dict[str, Any]:
         "proxy": [_workload(client, item) for item in daemon_sets if _runs(item, "kube-proxy")],
         "flannel": [_workload(client, item) for item in daemon_sets if _runs(item, "flanneld")],
         "dns": [_workload(client, dns)] if dns else [],
-        "dns_service": one(SERVICES, "kube-dns").get("spec", {}),
-        "deployments": [item["metadata"]["name"] for item in client.collection(DEPLOYMENTS.path(namespace=SYSTEM))],
+        "dns_service": one(_client.SERVICES, "kube-dns").get("spec", {}),
+        "deployments": [item["metadata"]["name"] for item in client.collection(_client.DEPLOYMENTS.path(namespace=SYSTEM))],
         "requests": sorted({(item["spec"]["signerName"], item["spec"].get("username", "")) for item in every(_client.SIGNING_REQUESTS)}),
     }
 

@@ -14,8 +14,6 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 
 POLL_SECONDS, SLOW_POLL_SECONDS = 0.25, 1.0
 
-DAEMON_SETS = _client.Resource("/apis/apps/v1", "daemonsets", namespaced=True)
-
 
 @dataclasses.dataclass(frozen=True)
 class _Attempts:
@@ -45,7 +43,7 @@ class Draining:
     def survey(self, nodes: Sequence[Mapping[str, Any]]) -> list[_drain_plan.Decision]:
         """Decide what happens to each pod on the nodes."""
         if self._daemon_sets is None:
-            self._daemon_sets = frozenset(_key(entry) for entry in self._client.collection(DAEMON_SETS.path()))
+            self._daemon_sets = frozenset(_key(entry) for entry in self._client.collection(_client.DAEMON_SETS.path()))
         return [_drain_plan.decide(pod, options=self._options, daemon_sets=self._daemon_sets) for pod in self._pods(nodes)]
 
     def daemonset_pods(self, nodes: Sequence[Mapping[str, Any]]) -> list[str]:

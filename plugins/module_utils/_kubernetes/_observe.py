@@ -20,7 +20,6 @@ KUBELET_KEY = "/etc/kubernetes/kubelet/client.key"
 CONTROLLER_CERTIFICATE = "/etc/kubernetes/kube-controller-manager/client.crt"
 CONTROLLER_KEY = "/etc/kubernetes/kube-controller-manager/client.key"
 KUBERNETES_CA = "/etc/kubernetes/pki/ca.crt"
-POLICIES = _client.Resource("/apis/networking.k8s.io/v1", "networkpolicies", namespaced=True)
 
 
 def node(name: str | None = None, server: str | None = None) -> tuple[Node | None, bool]:
@@ -58,7 +57,7 @@ def objects(server: str | None) -> dict[str, str | None] | None:
 def policies(server: str) -> list[str] | None:
     """All NetworkPolicies, as NAMESPACE/NAME. None if no API server responds."""
     try:
-        found = as_controller(server).collection(POLICIES.path())
+        found = as_controller(server).collection(_client.NETWORK_POLICIES.path())
     except (_host.HostError, _client.KubernetesError):
         return None
     return [f"{one['metadata']['namespace']}/{one['metadata']['name']}" for one in found]

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Callable, Collection, Sequence
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _cluster, _dns, _node_verdict, _objects, _web
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import Finding, Outcome
@@ -69,7 +70,7 @@ class AddonChecks:
         """Wait until the provisioner has deleted the volumes of ended tests. It deletes the directory first."""
 
         def left() -> list[str]:
-            volumes, running = self.cluster.discard_volumes(), self.cluster.tests(_cluster.NAMESPACES)
+            volumes, running = self.cluster.discard_volumes(), self.cluster.tests(_client.NAMESPACES)
             return [name for name, namespace in volumes.items() if namespace not in running]
 
         _cluster.wait(lambda: not left(), seconds=self.seconds)

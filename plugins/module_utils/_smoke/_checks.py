@@ -106,7 +106,7 @@ class Checks:
         outcome = _node_verdict.select(
             cluster.nodes(), wanted=self._nodes, runner=given.runner, size=given.sample, cordoned=given.cordoned, seed=given.namespace
         )
-        leftovers = sorted({*cluster.tests(_cluster.NAMESPACES), *cluster.tests(_cluster.PRIORITY_CLASSES)})
+        leftovers = sorted({*cluster.tests(_client.NAMESPACES), *cluster.tests(_cluster.PRIORITY_CLASSES)})
         if not leftovers:
             return outcome
         for name in [] if preview else leftovers:
@@ -335,7 +335,7 @@ class Checks:
 
         def left() -> dict[str, _objects.Object]:
             # Another namespace that is not terminating belongs to a test that has begun meanwhile.
-            found = cluster.tests(_cluster.NAMESPACES)
+            found = cluster.tests(_client.NAMESPACES)
             return {name: one for name, one in found.items() if name == own or one["metadata"].get("deletionTimestamp")}
 
         cluster.remove(own)

@@ -19,22 +19,21 @@ MANAGER = "quorate-smoke-test"
 POLL_SECONDS = 0.5
 ADMISSION_SECONDS = 10
 
-NAMESPACES = _client.Resource("/api/v1", "namespaces", namespaced=False)
 PRIORITY_CLASSES = _client.Resource("/apis/scheduling.k8s.io/v1", "priorityclasses", namespaced=False)
 RESOURCES = {
-    "Deployment": _client.Resource("/apis/apps/v1", "deployments", namespaced=True),
+    "Deployment": _client.DEPLOYMENTS,
     "Event": _client.Resource("/api/v1", "events", namespaced=True),
     "HTTPRoute": _client.Resource("/apis/gateway.networking.k8s.io/v1", "httproutes", namespaced=True),
     "Ingress": _client.Resource("/apis/networking.k8s.io/v1", "ingresses", namespaced=True),
-    "Namespace": NAMESPACES,
+    "Namespace": _client.NAMESPACES,
     "PersistentVolumeClaim": _client.Resource("/api/v1", "persistentvolumeclaims", namespaced=True),
     "Pod": _client.PODS,
     "PriorityClass": PRIORITY_CLASSES,
-    "Service": _client.Resource("/api/v1", "services", namespaced=True),
+    "Service": _client.SERVICES,
     "ServiceAccount": _client.Resource("/api/v1", "serviceaccounts", namespaced=True),
 }
 ADDRESS_POOLS = _client.Resource("/apis/metallb.io/v1beta1", "ipaddresspools", namespaced=True)
-DNS_ENDPOINTS = _client.Resource("/apis/discovery.k8s.io/v1", "endpointslices", namespaced=True).path(namespace="kube-system")
+DNS_ENDPOINTS = _client.ENDPOINT_SLICES.path(namespace="kube-system")
 
 
 def wait(done: Callable[[], bool], *, seconds: float) -> bool:
@@ -129,10 +128,10 @@ class Cluster:
     def remove(self, name: str, *, force: bool = False) -> None:
         """Begin to remove the objects of a test. With C(force), the API does not wait for kubelets, which may be down."""
         self._client.delete(PRIORITY_CLASSES.path(name=name))
-        if name not in self.tests(NAMESPACES):
+        if name not in self.tests(_client.NAMESPACES):
             return
         try:
-            self._client.delete(NAMESPACES.path(name=name))
+            self._client.delete(_client.NAMESPACES.path(name=name))
         except _client.KubernetesError as error:
             # A conflict means that it is already terminating.
             if error.status != 409:

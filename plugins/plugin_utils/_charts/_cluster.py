@@ -19,7 +19,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row im
 
 MANAGER = "quorate-charts"
 SHORT_LIVED = ("Job", "Pod")
-_NAMESPACES = _client.Resource("/api/v1", "namespaces", namespaced=False)
 
 
 class Cluster:
@@ -79,7 +78,7 @@ class Cluster:
         metadata: dict[str, Any] = {"name": self._chart.namespace}
         if any(thing["kind"] == "Namespace" and thing["metadata"]["name"] == self._chart.namespace for thing in things):
             metadata |= {"labels": {"app.kubernetes.io/managed-by": "Helm"}, "annotations": _objects.ownership(self._chart)}
-        if not self._client.get(path := _NAMESPACES.path(name=self._chart.namespace)):
+        if not self._client.get(path := _client.NAMESPACES.path(name=self._chart.namespace)):
             self._client.apply(path, {"apiVersion": "v1", "kind": "Namespace", "metadata": metadata}, manager=MANAGER)
 
     def causes(self, things: Iterable[Thing]) -> list[str]:

@@ -8,6 +8,7 @@ import subprocess
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._volumes import VOLUMES
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _addon_checks, _cluster, _objects, _web
 
@@ -125,7 +126,7 @@ def test_volume_is_used_and_deleted(cluster, begin, tmp_path, is_corrupt, expect
     namespace = checks.objects.namespace
     assert said(checks.storage(image="example.com/busybox", masters=[])) == expected
     checks.cluster.remove(namespace)
-    harness.wait_for(lambda: namespace not in checks.cluster.tests(_cluster.NAMESPACES), description="the end of the namespace")
+    harness.wait_for(lambda: namespace not in checks.cluster.tests(_client.NAMESPACES), description="the end of the namespace")
     assert checks.volumes_left() == []
     assert namespace not in cluster.kubectl("get", "persistentvolumes")
 
