@@ -179,6 +179,7 @@ class Topology(TypedDict):
     further_images: dict[str, dict[str, str]]  # likewise those that only a bundle brings, with their version, by package
     components: list[str]  # all units that the collection can install
     addons: list[str]  # the enabled add-ons that have a record, which are all but CoreDNS
+    implies_host_ports: bool  # whether addons_ingress_host_ports is true only by default, and Traefik is on
 
     api: Api
     network: Network

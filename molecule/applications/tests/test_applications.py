@@ -213,9 +213,19 @@ def test_everything_off_leaves_only_the_data(reader, api, hosts, guestbook, volu
     assert run_command(hosts[KEEPER], "cat %s", f"{volume}/entries").splitlines() == entries
 
 
-def test_application_returns_with_its_data_on_host_ports(reader, addresses, guestbook):
+def test_traefik_does_not_take_the_port_of_a_web_server(reader, hosts):
     add_variables_of_the_page(reader)
     reader.set(addons_load_balancer_addresses=[], addons_metrics_server=False)
+    run_command(hosts[KEEPER], "systemd-run --unit=web --property=RuntimeDirectory=web python3 -m http.server --directory=/run/web 80")
+    try:
+        wait_until("the web server", lambda: run_command(hosts[KEEPER], "ss -Hltn sport = 80"), within=30)
+        run = assert_unchanged(reader.type(f"{PLAYBOOK}site", fails=True))
+    finally:
+        run_command(hosts[KEEPER], "systemctl stop web")
+    assert f"{KEEPER}: Its port 80 is in use" in run.flat_output, run.last_lines
+
+
+def test_application_returns_with_its_data_on_host_ports(reader, addresses, guestbook):
     reader.type(f"{PLAYBOOK}site")
     for name in (ANNOUNCER, KEEPER):
         greeting, entry, *_others = dataclasses.replace(guestbook, address=addresses[name]).read()

@@ -17,6 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._ma
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
 EXTRA = "addons_extra"
+INGRESS_PORTS = (80, 443)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -97,6 +98,13 @@ def _is_on(row: Addon, inventory: Inventory) -> bool:
 def kinds(inventory: Inventory) -> list[str]:
     """Those that the add-ons of an inventory give to all nodes."""
     return [row.kind for row in _ROWS if row.kind and _is_on(row, inventory)]
+
+
+def implies_host_ports(inventory: Inventory) -> bool:
+    """Whether Traefik gets the ports of nodes because it can have no address, and not because the inventory says so."""
+    master = inventory.masters[0]
+    has_address = _is_on(BUILT_IN["load-balancer"], inventory) or inventory.setting("cluster_cloud_provider") == "external"
+    return _is_on(BUILT_IN["ingress"], inventory) and not has_address and inventory.of(master, "addons_ingress_host_ports", None) is None
 
 
 def recorded(inventory: Inventory) -> list[str]:

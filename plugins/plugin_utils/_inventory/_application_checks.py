@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from pathlib import PurePosixPath
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _pool_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addon_table, _pool_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import PODS_IPV6, SERVICES_IPV6
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import Findings
@@ -125,13 +125,12 @@ def _addresses(inventory: Inventory, master: str) -> Findings:
 def _host_ports(inventory: Inventory, master: str) -> Findings:
     if not inventory.of(master, "addons_ingress", False):
         return
-    by_default = not inventory.of(master, ADDRESSES, []) and inventory.setting("cluster_cloud_provider") != "external"
-    if not inventory.of(master, "addons_ingress_host_ports", by_default):
+    if not inventory.of(master, "addons_ingress_host_ports", _addon_table.implies_host_ports(inventory)):
         return
     untainted = {host for host in inventory.workers if not inventory.of(host, "node_taints", [])}
     on_masters = not untainted or not untainted.isdisjoint(inventory.masters)
     for name in ("cluster_api_local_port", *(["cluster_api_port"] if on_masters else [])):
-        if (port := inventory.setting(name)) in (80, 443):
+        if (port := inventory.setting(name)) in _addon_table.INGRESS_PORTS:
             yield (
                 f"{name} is {port}, so the host port of Traefik would take the connections to the API",
                 f"Give Traefik an address with {ADDRESSES}, and leave addons_ingress_host_ports out",

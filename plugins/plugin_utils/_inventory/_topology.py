@@ -130,6 +130,7 @@ def topology(
         further_images=_further_images.packages(_further_images.references(inventory)),
         components=[component.name for component in _component_table.components()],
         addons=_addon_table.recorded(inventory),
+        implies_host_ports=_addon_table.implies_host_ports(inventory),
         cipher_suites=list(CIPHER_SUITES),
         flannel_store=network["store"],
         fixed_settings={

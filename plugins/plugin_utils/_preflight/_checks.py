@@ -9,6 +9,7 @@ from collections.abc import Iterable
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import (
+    _addon_ports,
     _fitness,
     _immutable,
     _network_findings,
@@ -28,6 +29,7 @@ CHECKS: tuple[Check, ...] = (
     ),
     _network_findings.check_virtual_address,
     _network_findings.check_policies,
+    _addon_ports.check,
     _new_versions.check,
     _upgrade.check,
 )

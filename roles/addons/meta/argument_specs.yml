@@ -189,6 +189,7 @@ argument_specs:
         description:
           - Whether Traefik runs on every worker, on its ports 80 and 443. Otherwise it has a Service of type LoadBalancer.
           - By default true if the cluster has neither O(addons_load_balancer_addresses) nor a cloud provider.
+          - Only if you set it does Traefik take a port on which another program listens.
         type: bool
       addons_ingress_replicas:
         description:

@@ -23,6 +23,8 @@ DEFAULT = _version.RELEASES["1.37"].kubernetes
 TOPOLOGY: dict[str, Any] = {
     "run": "7",
     "is_new": False,
+    "addons": [],
+    "implies_host_ports": False,
     "network": observations.NETWORK,
     "hosts": {
         "m1": {**HOST, "name": "m1", "kinds": ["master", "node"]},
