@@ -45,7 +45,8 @@ options:
     required: true
     choices:
       vacated: End the pods of the DaemonSets on O(node).
-      reinstated: Start them again, and wait until they and the node are ready.
+      intact: Fail if one of the DaemonSets is missing.
+      reinstated: Start their pods on O(node) again, and wait until they and the node are ready.
       adopted: Keep the DaemonSets off O(nodes). Fail if another node is not adopted.
       returned: Restore the DaemonSets. Fail if a node is still adopted.
       revoked: Delete the RBAC rules of the collection.
@@ -85,6 +86,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 
 STATES = {
     "vacated": AdoptedObjects.vacated,
+    "intact": AdoptedObjects.intact,
     "reinstated": AdoptedObjects.reinstated,
     "adopted": AdoptedObjects.adopted,
     "returned": AdoptedObjects.returned,

@@ -22,6 +22,13 @@ SURVEYED = Path(os.environ["QUORATE_TEST_INVENTORY"])
 KUBECTL = "kubectl --kubeconfig=/etc/kubernetes/admin.conf --request-timeout=10s"
 MANIFEST, ENCRYPTION = "/etc/kubernetes/manifests/kube-apiserver.yaml", "/etc/kubernetes/pki/encryption.yaml"
 FLANNEL = f"{KUBECTL} get pods --namespace=kube-flannel --output=jsonpath={{..containerStatuses[0].containerID}}"
+PROXY = "--namespace=kube-system daemonset/kube-proxy"
+# The collection has files of the same names.
+OF_USER = {
+    "/etc/etcd/pki/ca.crt": "left over",
+    "/etc/systemd/system/etcd-snapshot.service": "[Service]\nExecStart=/bin/true",
+    "/etc/systemd/system/etcd-snapshot.timer": "[Timer]\nOnCalendar=daily\n[Install]\nWantedBy=timers.target",
+}
 CONSENT = ("-e", "adopt_accept_downtime=true")
 
 
@@ -73,6 +80,10 @@ def test_survey_asks_for_consent_to_the_outage(hosts):
 
 
 def test_rollback_works_while_the_api_is_down(hosts):
+    run_command(hosts["m1"], f"{KUBECTL} get {PROXY} --output=yaml >/root/proxy.yml")
+    for path, text in OF_USER.items():
+        run_command(hosts["m1"], "mkdir -p %s && echo %s >%s", os.path.dirname(path), text, path)
+    run_command(hosts["m1"], "systemctl enable --now etcd-snapshot.timer")
     kill_playbook_at("adopt", *CONSENT, inventory=SURVEYED, task="Make kubeadm give up the control plane", line="changed")
     run("adopt_rollback")
     assert hosts["m1"].file(MANIFEST).exists
@@ -85,6 +96,23 @@ def test_adoption_goes_on_while_etcd_is_down_and_the_network_stays(hosts):
     run("adopt", *CONSENT)
     assert_secret_is_readable(hosts["m1"])
     assert (len(before), run_command(hosts["m1"], FLANNEL).split()) == (len(hosts), before)
+
+
+def test_rollback_needs_the_daemon_set_and_restores_the_files_of_the_user(hosts):
+    def proxies():
+        return [run_command(host, "systemctl show --value --property=MainPID kube-proxy") for host in hosts.values()]
+
+    master, before = hosts["m1"], proxies()
+    run_command(master, f"{KUBECTL} delete {PROXY}")
+    refused = run_playbook("adopt_rollback", *CONSENT, inventory=SURVEYED)
+    assert (refused.code != 0, "deleted DaemonSets: kube-system/kube-proxy" in refused.flat_output) == (True, True), refused.last_lines
+    assert proxies() == before
+    run_command(master, f"{KUBECTL} create --filename=/root/proxy.yml")
+    run("adopt_rollback", *CONSENT)
+    assert run_command(master, f"{KUBECTL} get {PROXY} --output=jsonpath={{.status.numberReady}}") == str(len(hosts))
+    assert {path: master.file(path).content_string.strip() for path in OF_USER} == OF_USER
+    run_command(master, "systemctl is-enabled etcd-snapshot.timer && systemctl is-active etcd-snapshot.timer")
+    run("adopt", *CONSENT)
 
 
 def test_finished_cluster_is_an_ordinary_one(hosts):

@@ -81,6 +81,16 @@ class AdoptedObjects:
         pods = self._pods()
         return [f"the pod {pod['metadata']['name']} has not ended" for pod in pods.values()]
 
+    def intact(self) -> list[str]:
+        """A DaemonSet that was created again has to leave the adopted nodes first."""
+        if lost := set(self._options["daemon_sets"]).difference(name for name, _path, _found in self._daemon_sets()):
+            raise _client.KubernetesError(
+                f"This node was not given back, because it would need these deleted DaemonSets: {', '.join(sorted(lost))}. Create them "
+                "again and repeat the rollback, see docs/adopt.md#give-the-cluster-back-to-kubeadm. To keep the adoption, run adopt"
+            )
+        self._exclude([])
+        return []
+
     def reinstated(self) -> list[str]:
         path, pods = NODES.path(name=self._options["node"]), self._pods()
         if _objects_plan.is_adopted(node := self._client.request("GET", path)):

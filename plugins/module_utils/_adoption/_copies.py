@@ -9,6 +9,7 @@ import functools
 import os
 from collections.abc import Iterable, Iterator, Mapping
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import UNIT_DIRECTORY
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
@@ -19,12 +20,13 @@ SHARED = (
     "/etc/NetworkManager/conf.d",
     "/etc/cni/net.d",
     "/etc/containerd",
-    "/etc/kubernetes/pki/ca.crt",
-    "/etc/kubernetes/pki/front-proxy-ca.crt",
+    "/etc/etcd/pki",
+    *(f"/etc/kubernetes/pki/{name}.crt" for name in ("ca", "ca-chain", "etcd-ca", "front-proxy-ca")),
+    *(f"/etc/kubernetes/{one.name}" for one in _component_table.components() if one.role != "etcd"),
     "/etc/modules-load.d",
     "/etc/sysctl.d",
     "/etc/systemd/journald.conf.d",
-    *(f"{UNIT_DIRECTORY}/{name}.service{suffix}" for name in _model.SERVICES for suffix in ("", ".d")),
+    UNIT_DIRECTORY,
 )
 """Where the roles may write over a file that exists."""
 

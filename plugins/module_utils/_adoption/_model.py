@@ -10,6 +10,7 @@ from collections.abc import Callable, Mapping
 from typing import Any, TypedDict
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
 
 DIRECTORY = "/var/lib/quorate/adoption"
 RECORD = f"{DIRECTORY}/state.json"
@@ -22,8 +23,8 @@ CONTROL_PLANE, ETCD, NODE = PARTS = ("control_plane", "etcd", "node")
 KUBEADM, MOVING, COLLECTION = ("kubeadm", "moving", "collection")
 
 STATIC_PODS: Mapping[str, tuple[str, ...]] = {
-    CONTROL_PLANE: ("kube-scheduler", "kube-controller-manager", "kube-apiserver"),
-    ETCD: ("etcd",),
+    CONTROL_PLANE: (_survey_model.SCHEDULER, _survey_model.CONTROLLERS, _survey_model.API_SERVER),
+    ETCD: (_survey_model.ETCD,),
 }
 SERVICES = ("containerd", "kubelet")
 """The units that both owners have."""

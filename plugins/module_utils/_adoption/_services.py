@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _copies, _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _drift, _observe, _unit_file
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import Component
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import UNIT_DIRECTORY, Component
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_apply, _reset_plan
 
@@ -78,7 +78,9 @@ def withdraw(part: str, *, masked: Sequence[str]) -> Iterator[_model.Step]:
     yield from undone
     if undone or records:
         yield _model.step("reload systemd", _units.systemctl, "daemon-reload")
-    yield from (_model.step(f"start the former {name}.service", _start, name) for name in _model.SERVICES if name in records)
+    former = [f"{name}.service" for name in _model.SERVICES if name in records]
+    former += [name for name in map(os.path.basename, files) if _copies.exists(f"{UNIT_DIRECTORY}/timers.target.wants/{name}")]
+    yield from (_model.step(f"start the former {unit}", _start, unit) for unit in former)
     yield from (_model.step(f"forget {name}", _forget, name, record) for name, record in records.items())
 
 
@@ -90,9 +92,9 @@ def _stop(name: str) -> None:
     _host.run(["systemctl", "reset-failed", f"{name}.service"], check=False)
 
 
-def _start(name: str) -> None:
-    _units.systemctl("reenable", "--no-reload", f"{name}.service")
-    _units.systemctl("restart", f"{name}.service")
+def _start(unit: str) -> None:
+    _units.systemctl("reenable", "--no-reload", unit)
+    _units.systemctl("restart", unit)
 
 
 def _forget(name: str, record: Mapping[str, Any]) -> None:

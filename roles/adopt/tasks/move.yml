@@ -17,6 +17,12 @@
   ansible.builtin.include_tasks: find_master.yml
   when: __adopt_part == 'node'
 
+- name: Check that kubeadm's DaemonSets exist
+  ansible.builtin.import_tasks: objects.yml
+  vars:
+    __adopt_objects: {state: intact, title: Check that kubeadm's DaemonSets exist}
+  when: __adopt_part == 'node' and __adopt_owner == 'kubeadm'
+
 - name: Move the part, or return it to its former owner
   block:
     - name: Give it to the collection

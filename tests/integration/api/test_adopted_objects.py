@@ -1,0 +1,46 @@
+"""The module adopted_objects against a real API server. The scenarios adopt and adopt_one_master have real nodes."""
+
+from __future__ import annotations
+
+import functools
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._objects_plan import LABEL
+
+from . import harness
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    """Its own, because the module judges all nodes."""
+    with harness.start_cluster(tmp_path_factory.mktemp("adopted")) as running:
+        yield running
+
+
+def create_daemon_set(cluster, name):
+    pod = {"metadata": {"labels": {"app": name}}, "spec": {"containers": [{"name": "main", "image": "pause"}]}}
+    spec = {"selector": {"matchLabels": {"app": name}}, "template": pod}
+    cluster.create({"apiVersion": "apps/v1", "kind": "DaemonSet", "metadata": {"name": name, "namespace": "default"}, "spec": spec})
+
+
+def avoids_adopted_nodes(cluster, name):
+    return LABEL in str(cluster.get("daemonset", name)["spec"]["template"]["spec"].get("affinity"))
+
+
+def test_deleted_daemon_set_is_named_and_its_successor_leaves_adopted_nodes(cluster):
+    run = functools.partial(cluster.run_module, "adopted_objects", state="intact", daemon_sets=["default/proxy"])
+    assert "deleted DaemonSets: default/proxy" in run()["msg"]
+    create_daemon_set(cluster, "proxy")
+    assert (run(check_mode=True)["changed"], avoids_adopted_nodes(cluster, "proxy")) == (True, False)
+    assert (run()["changed"], avoids_adopted_nodes(cluster, "proxy"), run()["changed"]) == (True, True, False)
+
+
+def test_labels_come_back_after_a_restore_but_only_on_nodes_of_the_inventory(cluster):
+    run = functools.partial(cluster.run_module, "adopted_objects", state="adopted", daemon_sets=["default/network"], nodes=["known"])
+    create_daemon_set(cluster, "network")
+    cluster.create_node("known")
+    assert (run()["changed"], avoids_adopted_nodes(cluster, "network"), run()["changed"]) == (True, True, False)
+    cluster.create_node("joined")
+    assert "joined are not adopted" in run()["msg"]
+    assert cluster.kubectl("get", "nodes", f"--selector={LABEL}", "--output=name").split() == ["node/known"]
