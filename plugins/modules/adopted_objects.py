@@ -45,7 +45,7 @@ options:
     required: true
     choices:
       vacated: End the pods of the DaemonSets on O(node).
-      intact: Fail if one of the DaemonSets is missing.
+      intact: Fail if one of the DaemonSets is missing. Keep them off adopted nodes.
       reinstated: Start their pods on O(node) again, and wait until they and the node are ready.
       adopted: Keep the DaemonSets off O(nodes). Fail if another node is not adopted.
       returned: Restore the DaemonSets. Fail if a node is still adopted.

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _ports
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import INGRESS_PORTS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, WARNING, Facts, Finding
 
@@ -44,10 +45,10 @@ def _in_use(port: int) -> str:
 def _taken(facts: Facts, addon: str, *, nodes: Collection[str], ports: Collection[int]) -> Iterator[tuple[str, int]]:
     """Where the add-on may run already, the listener may be its pod, or the runtime that reserves its hostPort."""
     is_new = _lacks_daemon_set(facts, addon)
+    wanted = [_ports.Port(addon, number, _ports.ALL) for number in ports]
     for name in nodes:
         if (seen := facts.observations.get(name)) and (is_new or "kubelet" not in seen["components"]):
-            listening = {one["port"] for one in seen["system"]["listeners"] if one["protocol"] == "tcp"}
-            yield from ((name, port) for port in ports if port in listening)
+            yield from ((name, port.number) for port in _ports.taken(wanted, seen["system"]["listeners"], started=()))
 
 
 def _lacks_daemon_set(facts: Facts, addon: str) -> bool:
