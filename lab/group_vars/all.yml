@@ -26,7 +26,7 @@ workers_kubelet_config:
   # kubelet 1.35 and later does not start with cgroup v1, which the machine may use.
   failCgroupV1: false
   # By default, kubelet evicts pods if less than 10 % of the disk is free. That can be the case on the machine of the lab.
-  evictionHard: {memory.available: 100Mi, nodefs.available: 500Mi, imagefs.available: 500Mi}
+  evictionHard: {memory.available: 100Mi, nodefs.available: 500Mi, imagefs.available: 500Mi, nodefs.inodesFree: 0%, imagefs.inodesFree: 0%}
   imageGCHighThresholdPercent: 100
   imageGCLowThresholdPercent: 99
 # A container cannot change the size of the conntrack table.

@@ -137,6 +137,7 @@ class Scale(TypedDict):
     events_by_size: bool
     snapshots: bool
     local_etcd: bool
+    merged_eviction: bool
     nftables: bool
     flannel_nftables: bool
     policies: bool

@@ -26,6 +26,7 @@ CHOICES = {
     "events_by_size": "the size decides where Events are stored",
     "snapshots": "members save daily snapshots by default",
     "local_etcd": "API servers prefer the etcd member on their own host by default",
+    "merged_eviction": "evictionHard is merged with the default thresholds of kubelet",
     "nftables": "kube-proxy uses nftables by default",
     "flannel_nftables": "flannel uses nftables by default",
     "policies": "the kernels can enforce NetworkPolicies",
@@ -45,6 +46,7 @@ class Scale:
         events_by_size: whether the size decides where Events are stored. Older clusters may lack the ports, disk or memory for a second etcd.
         snapshots: whether members save daily snapshots by default. Older clusters may lack the space.
         local_etcd: whether API servers prefer the member on their own host by default. Older clusters may lack the ports.
+        merged_eviction: whether a partial evictionHard keeps the other thresholds. Older clusters could begin to evict.
         nftables: whether kube-proxy has this mode by default. It serves NodePorts on fewer addresses.
         flannel_nftables: likewise for flannel and hostPorts. Older clusters may have rules of iptables that rely on theirs.
         policies: whether NetworkPolicies are enforced by default. Those of older clusters may block what works today.
@@ -58,6 +60,7 @@ class Scale:
     events_by_size: bool = False
     snapshots: bool = False
     local_etcd: bool = False
+    merged_eviction: bool = False
     nftables: bool = False
     flannel_nftables: bool = False
     policies: bool = False

@@ -114,6 +114,7 @@ def test_only_a_new_cluster_gets_what_its_kernels_can_do(store, is_new, abilitie
     make_keys(store)
     later = topology(store)["scale"]
     assert [name for name in ("local_etcd", "nftables", "policies") if later[name]] == (["local_etcd", *abilities] if is_new else [])
+    assert later["merged_eviction"] is is_new
     assert later["pool_checks"] is is_new
 
 
