@@ -25,9 +25,7 @@
 # 4. Run the playbooks site and user_data, and apply aws.tf. If the pool has labels or taints, repeat them in the tags
 #    k8s.io/cluster-autoscaler/node-template/... of the Auto Scaling group.
 #
-# 5. Install the autoscaler:
-#
-#      helm install autoscaler cluster-autoscaler --repo https://kubernetes.github.io/autoscaler --namespace kube-system --values aws-autoscaler.yml
+# 5. Add the chart to addons_extra: see docs/pools.md#install-the-cluster-autoscaler.
 
 cloudProvider: aws
 image: {tag: v1.37.0}

@@ -20,7 +20,8 @@
 #      jq --raw-input --slurp '{imagesForArch: {amd64: "debian-12"}, nodeConfigs: {web: {cloudInit: ., labels: {tier: "web"}, taints: []}}}' \
 #        inventory/user_data/web.cloud-init.txt | base64 -w0 |
 #        kubectl --namespace=kube-system create secret generic autoscaler-config --from-file=data=/dev/stdin
-#      helm install autoscaler cluster-autoscaler --repo https://kubernetes.github.io/autoscaler --namespace kube-system --values hetzner-autoscaler.yml
+#
+# 5. Add the chart to addons_extra: see docs/pools.md#install-the-cluster-autoscaler.
 
 cloudProvider: hetzner
 image: {tag: v1.37.0}

@@ -1,6 +1,6 @@
 """Check the code blocks of a page: commands with the parsers of bash and Ansible, and files with the validation of the product.
 
-An example is laid over an inventory of three masters and two workers, together with the other files of its section.
+An example is added to the inventory of docs/get-started.md, together with the other files of its section.
 """
 
 from __future__ import annotations
@@ -19,15 +19,11 @@ from typing import Any
 
 import yaml
 
-from tests.manual import names, pages, shell
+from tests.manual import names, pages, reader, shell
 from tests.manual.pages import ROOT, Block
 
 HOSTS = "inventory/hosts.yml"
 INSTALLED = "~/.ansible/collections/ansible_collections/quorate/kubernetes/"
-CLUSTER = {
-    "masters": {"hosts": {f"m{number}": {"ansible_host": f"192.0.2.1{number}"} for number in (1, 2, 3)}},
-    "workers": {"hosts": {f"w{number}": {"ansible_host": f"192.0.2.2{number}"} for number in (1, 2)}},
-}
 # What a block of YAML is, by the path in its first line. The first match counts.
 KINDS = {
     "inventory": (HOSTS, "inventory/group_vars/*", "inventory/host_vars/*"),
@@ -125,15 +121,17 @@ class Checker:
         return self._ask("options", words=runs[0]).get("extra_vars", []) if runs else []
 
     def _files(self, block: Block) -> Path:
-        """A new directory with the files that a reader has at this block. Of two blocks with the same path, the later one counts."""
+        """A new directory with the files that a reader has at this block, after following the tutorial."""
         directory = Path(tempfile.mkdtemp(dir=self._directory))
+        tutorial = [other for other in pages.to_run(pages.DOCS / "get-started.md", "build") if other.path]
         others = [other for other in pages.blocks(block.page) if _kind(other) not in (None, "inventory")]
         before = [other for other in _related(block) if other.line <= block.line and _kind(other)]
-        files = {other.path: _content(other) for other in [*others, *before]}
+        files = _combine([*tutorial, *others, *before])
+        files[HOSTS] = _add_groups(block.page, files)
+        shown = "".join(other.text for other in before)
         files = {
-            HOSTS: yaml.safe_dump(_cluster(block.page, files)),
-            **dict.fromkeys(_brought(files), json.dumps(STAND_IN)),
-            **dict.fromkeys(_local_charts(files), json.dumps({"apiVersion": "v2", "name": "stand-in", "version": "1.0.0"})),
+            **dict.fromkeys(_brought(shown), json.dumps(STAND_IN)),
+            **dict.fromkeys(_local_charts(shown), json.dumps({"apiVersion": "v2", "name": "stand-in", "version": "1.0.0"})),
             **files,
         }
         for path, text in files.items():
@@ -158,21 +156,35 @@ def _related(block: Block) -> list[Block]:
     return [other for other in pages.blocks(block.page) if other.heading == block.heading or (block.run and other.run == block.run)]
 
 
-def _cluster(page: Path, files: dict[str, str]) -> dict[str, Any]:
-    """The usual hosts. w1 is also in each group of the reader's own that has variables, if the text of the page names it."""
-    groups = {match[1] for path in files if (match := re.match(r"inventory/group_vars/(\w+)", path))}
-    return {**{group: {"hosts": {"w1": {}}} for group in groups.intersection(pages.code_spans(page)) - {"all", "etcd"}}, **CLUSTER}
+def _combine(blocks: list[Block]) -> dict[str, str]:
+    """The text of each file. A block adds variables to all.yml, and replaces any other file."""
+    files: dict[str, str] = {}
+    for block in blocks:
+        text = _content(block)
+        if block.path == reader.VARIABLES and block.path in files:
+            variables = reader.merge(yaml.safe_load(files[block.path]), yaml.safe_load(text))
+            text = yaml.safe_dump(variables, sort_keys=False)
+        files[block.path] = text
+    return files
 
 
-def _brought(files: dict[str, str]) -> list[str]:
-    """Manifests that the variables name by their file, and that the reader brings, such as those of a Helm chart."""
-    lists = re.findall(r"^(?:addons\w*_| +)files: \[(.*)\]", "".join(files.values()), re.MULTILINE)
+def _add_groups(page: Path, files: dict[str, str]) -> str:
+    """The hosts file, with w1 in each further group that has variables and that the text of the page names."""
+    with_variables = {match[1] for path in files if (match := re.match(r"inventory/group_vars/(\w+)", path))}
+    named = with_variables.intersection(pages.code_spans(page))
+    missing = named - {"all", "etcd", *yaml.safe_load(files[HOSTS])}
+    return files[HOSTS] + "".join(yaml.safe_dump({group: {"hosts": {"w1": {}}}}) for group in sorted(missing))
+
+
+def _brought(text: str) -> list[str]:
+    """Manifests and Helm values that the variables name by their file, and that the reader brings."""
+    lists = re.findall(r"^(?:addons\w*_| +| +values_)files: \[(.*)\]", text, re.MULTILINE)
     return [f"inventory/{name}" for name in re.findall(r"\w[\w/-]*\.ya?ml", " ".join(lists))]
 
 
-def _local_charts(files: dict[str, str]) -> list[str]:
+def _local_charts(text: str) -> list[str]:
     """A file for each chart that the variables name by a relative path."""
-    paths = re.findall(r"\bchart: ((?:\.\.|charts)/\w[\w.-]*)", "".join(files.values()))
+    paths = re.findall(r"\bchart: ((?:\.\.|charts)/\w[\w.-]*)", text)
     return [f"inventory/{path}" if path.endswith(".tgz") else f"inventory/{path}/Chart.yaml" for path in paths]
 
 

@@ -51,6 +51,9 @@ def test_output_is_filled_in():
         ("yaml", f"{ALL}\ncluster_pod_network: 192.0.2.0/24", "cluster_pod_network"),
         ("yaml", f"{ALL}\naddons_files: [absent]", "absent"),
         ("yaml", "# inventory/group_vars/master.yml\netcd_quota_bytes: 4294967296", "master.yml"),
+        # These two are valid alone, but not together with the tutorial.
+        ("yaml", "# inventory/group_vars/all/addons.yml\naddons_storage: true", "group_vars/all.yml"),
+        ("yaml", "# inventory/host_vars/w1.yml\nansible_host: 10.247.0.1", "cluster_pod_network"),
         ("yaml", FOUR_MASTERS, "cluster_allow_even_etcd"),
         ("yaml", "# inventory/manifests/a.yml\nkind: Namespace\nmetadata: {name: a}", "apiVersion"),
         ("yaml", "# hooks/a.yml\n- {ansible.builtin.debug: {msg: a}, wen: true}", "wen"),
