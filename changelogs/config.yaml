@@ -2,7 +2,7 @@
 title: quorate.kubernetes
 is_other_project: false
 use_fqcn: true
-changelog_filename_template: ../CHANGELOG.rst
+changelog_filename_template: ../CHANGELOG.md
 changelog_filename_version_depth: 0
 changes_file: changelog.yaml
 changes_format: combined
@@ -11,17 +11,17 @@ mention_ancestor: true
 new_plugins_after_name: removed_features
 notesdir: fragments
 output_formats:
-  - rst
+  - md
 prelude_section_name: release_summary
 prelude_section_title: Release Summary
 sanitize_changelog: true
 sections:
+  - [security_fixes, Security Fixes]
   - [major_changes, Major Changes]
-  - [minor_changes, Minor Changes]
   - [breaking_changes, Breaking Changes / Porting Guide]
   - [deprecated_features, Deprecated Features]
   - [removed_features, Removed Features (previously deprecated)]
-  - [security_fixes, Security Fixes]
+  - [minor_changes, Minor Changes]
   - [bugfixes, Bugfixes]
   - [known_issues, Known Issues]
 trivial_section_name: trivial

@@ -1,28 +1,32 @@
 ---
 release_summary: |
   The first release. It builds and operates highly available Kubernetes clusters from plain binaries and systemd units.
+  It works with ansible-core 2.18 to 2.22, and needs no ``ansible.cfg``. If you are new, read only the major changes.
 
-  Its playbooks build, upgrade, reboot, back up, restore and reset a cluster, report its health, and test it with pods.
-  They add, remove and expel hosts, replace dead
-  members of etcd, renew certificates, and rotate CAs and keys. Nodes run containerd, CRI-O or Docker, with flannel or a CNI of your own.
-  Metrics, logs, dual stack and a virtual address for the API are optional.
-  So are local volumes, LoadBalancer addresses, Gateway API and Ingress. The inventory can have add-ons and Helm charts of your own.
-  If the kernels can, a new cluster runs kube-proxy and flannel with nftables, and enforces NetworkPolicies.
-  A mirror needs the package ``kube_network_policies`` for that.
-  In a cloud, workers of pools join by themselves, a cloud controller manager looks after the nodes, and etcd gets new machines.
-  Settings follow the size of the cluster, Events can have an etcd of their own, and a few broken workers do not stop a run.
-  A lock on the cluster keeps the runs of several control nodes apart, and ``history`` says who has changed what.
-  ``adopt`` takes over a running kubeadm cluster in place, with a way back. ``status`` lists the hardening that is off.
-  ``diagnose`` writes one archive for a bug report.
-  A cluster keeps its versions until ``upgrade``. ``pin`` adds the checksums of a new version, and ``bundle`` writes one archive for an air gap.
-  The cluster keeps its own records. A bucket or a folder can keep the keys and the backups, and new clusters save daily snapshots.
-  A run refuses an inventory or keys that are older than the cluster. ``restore`` finds the keys of a snapshot, and ``drill`` proves that a backup restores.
-  For pipelines, a check writes its plan as JSON and Markdown and can fail on drift, and a run can be held to an approved plan.
-  A playbook ends with a summary of what it has changed or would change, also without a callback.
+  **If a development version has built your cluster, its private keys may be in your logs.** Update with these steps:
 
-  It works with ansible-core 2.18 to 2.22, and needs no ``ansible.cfg``.
+  1. Make a backup, and read the breaking changes. Label the namespaces of privileged pods first, or these pods cannot be created again.
+  2. Run ``site`` without ``--limit``.
+  3. Delete the journals of all hosts, and their copies on log servers. Then run ``rotate_ca`` and ``rotate_keys``.
+  4. Run ``backup`` and ``drill``, and install the backup timer again, because the old one may save no keys.
 
-  The sections below matter only if a development version has built your cluster. ``docs/update.md`` has the steps in their order.
+  The commands are in docs/update.md#from-a-version-before-100.
+major_changes:
+  - Build - ``site`` builds a cluster with containerd, CRI-O or Docker, and with flannel or your own CNI. Dual stack and a virtual API address are optional.
+  - Network - a new cluster uses nftables and enforces NetworkPolicies if its kernels support that. A mirror needs the package ``kube_network_policies``.
+  - Applications - local volumes, LoadBalancer addresses, Gateway API and Ingress are built in. The inventory can name your own add-ons and Helm charts.
+  - Hosts - playbooks add, reboot, remove, expel and reset hosts, and replace dead etcd members.
+  - Upgrades - a cluster keeps its versions until you run ``upgrade``. ``pin`` adds the checksums of a new version.
+  - Certificates - playbooks renew certificates, and rotate CAs and keys.
+  - Backups - ``backup`` saves etcd and the keys, also to a bucket. ``drill`` tests a backup, and ``restore`` restores it. New clusters save daily snapshots.
+  - Health - ``status`` says what is broken and which hardening is off. ``smoke_test`` tests with pods, and ``diagnose`` writes an archive for a bug report.
+  - Monitoring - Prometheus metrics, alerts and log shipping are optional.
+  - Teams - a lock keeps runs apart, and ``history`` says who changed what. A run refuses an inventory or keys that are older than the cluster.
+  - Pipelines - a preview writes its plan as JSON and Markdown, and can fail on drift. A run can require an approved plan, and ends with a summary.
+  - Clouds - the workers of a pool join by themselves. A cloud controller manager can manage the nodes, and etcd can get new machines automatically.
+  - Large clusters - settings follow the number of nodes, Events can have their own etcd, and a few broken workers do not stop a run.
+  - Air gap - ``bundle`` writes one archive for an installation without Internet access.
+  - kubeadm - ``adopt`` takes over a running cluster in place, and ``adopt_rollback`` undoes that.
 breaking_changes:
   - >-
     site - it keeps the versions that the cluster runs, also if a pin is removed or the collection has newer defaults. ``upgrade`` installs these defaults,
@@ -33,7 +37,9 @@ breaking_changes:
     masters - every namespace but ``kube-system`` enforces the Pod Security level ``baseline``, unless its labels say otherwise. Running pods stay, but
     may be refused when they are created again. Label the namespaces of node agents first, or set ``masters_pod_security_level=privileged``.
   - masters - the admission plugins ``DenyServiceExternalIPs`` and ``EventRateLimit`` are enabled. New Services with ``externalIPs`` are refused.
-  - masters - API servers run with ``--authorization-config``. If you set ``authorization-mode`` in ``masters_api_server_flags``, set the former to null.
+  - >-
+    masters - API servers run with ``--authorization-config``. If you set ``authorization-mode`` in ``masters_api_server_flags``,
+    set ``authorization-config`` to null there.
   - masters - run ``site`` once before you change ``masters_encrypted_resources``, so that all API servers can read encrypted values of all resources.
   - etcd - the peer port accepts only members. Run ``site`` once without ``--limit``, so that all members get their new certificate before one restarts.
   - >-
@@ -45,8 +51,8 @@ breaking_changes:
   - smoke_test - it fails if the master that runs it has no route to the Service network.
   - remove, reset - they ask before they abandon the local volumes of a host. Unattended runs need ``remove_abandon_volumes`` or ``reset_abandon_volumes``.
   - pki - ``pki_passphrase`` needs at least 16 characters.
-  - artifacts - a download needs a digest in the collection or in the lock file, unless ``artifacts_accept_unpinned`` names its package.
-  - pki - a folder ``pki`` of another cluster, or from before a rotation, is refused. To lift the denial of an expelled host, set its end to now.
+  - artifacts - a download needs a checksum in the collection or in your checksum file, unless ``artifacts_accept_unpinned`` names its package.
+  - pki - a ``pki`` directory of another cluster, or from before a rotation, is refused. To lift the ban of an expelled host, set its end date to now.
   - >-
     all playbooks - a run refuses inventory files that Ansible has read only in part or not at all, settings of other installers, and flags that contradict
     those of the collection. Hosts that come from no inventory file need an absolute ``pki_directory``.
@@ -58,7 +64,7 @@ breaking_changes:
     confirm that with ``cluster_lost_hosts``.
   - restore - a ``pki`` that is older than the cluster or the snapshot needs ``restore_older_keys=true``. An older snapshot needs no older ``pki``.
   - >-
-    backup - it fails if it has a passphrase but cannot save the keys of the snapshot. Run it once from the folder with the current ``pki``, and install its
+    backup - it fails if it has a passphrase but cannot save the keys of the snapshot. Run it once from the directory with the current ``pki``, and install its
     timer again: the former one may save no keys.
   - rotate_ca, rotate_keys - they end with a backup if the archive has a passphrase, and fail if that backup fails.
   - pools - a pool that was deleted needs a higher ``token_version`` to come back. The next ``site`` restarts the approver and updates the nodes of pools.
@@ -66,12 +72,12 @@ breaking_changes:
     pools - a variable or template of a pool that reads a part of ``host_observation`` that no machine has yet fails, also with ``default``. Give it a fixed
     value in the ``settings`` of the pool.
   - pools - ``node_firewall_networks`` also applies to their machines. Set it to ``[]`` in the ``settings`` of a pool to keep your own rules.
-  - site, upgrade - a check writes no plan if a run would change more than its preview shows. A run that goes beyond ``cluster_plan_approved`` fails at its end.
+  - site, upgrade - a preview writes no plan if a run would change more than it shows. A run that goes beyond ``cluster_plan_approved`` fails at its end.
   - all playbooks - ``--diff`` prints each difference once, and the files of new hosts only with ``-v``.
   - >-
-    all playbooks - an empty value turns no guard off. A run refuses it for ``cluster_plan_approved``, ``artifacts_lock_file``, passphrases, ``--limit``, flags
+    all playbooks - an empty value disables no check. A run refuses it for ``cluster_plan_approved``, ``artifacts_lock_file``, passphrases, ``--limit``, flags
     of the collection and others. Write ``none`` or ``null`` as the error says, or leave the variable out.
-  - remote - it needs rclone 1.57. A misspelt option in ``cluster_remote_settings``, or a password in ``cluster_remote``, is refused.
+  - backup storage - it needs rclone 1.57. A misspelt option in ``cluster_remote_settings``, or a password in ``cluster_remote``, is refused.
   - roles - only ``cluster`` runs alone. The others fail and name the playbook to run.
   - all playbooks - a file or directory that is renamed as a backup is called ``PATH.backup-TIME`` instead of ``PATH.aside-TIME``.
 deprecated_features:

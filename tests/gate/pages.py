@@ -1,4 +1,4 @@
-"""Generate the reference documentation: python -m tests.gate.pages (make docs).
+"""Generate the reference documentation: PYTHONPATH=collections python -m tests.gate.pages (make docs).
 
 - roles/*/README.md: the table of variables, from meta/argument_specs.yml. The text above the table is written by hand.
 - roles/status/README.md: also the table of the checks of the playbook status.
@@ -9,7 +9,9 @@
 - docs/reference/sizes.md: the table of settings by size.
 - docs/reference/cis.md: the table of CIS checks, from tests/cluster/cis.py.
 - the default versions in inventories, scenarios and pages: see default_versions.py.
-- a forward page for each old address that code has named.
+- docs/settings.md: the table of settings that cannot change.
+- CHANGELOG.md: the whole page.
+- a forward page for each old address that a released message names.
 """
 
 from __future__ import annotations
@@ -23,11 +25,10 @@ from typing import Any
 
 import yaml
 
-# Only pytest makes ansible_collections importable, so import this by its path in the repository.
 from plugins.module_utils import _component_table
 from plugins.plugin_utils._inventory import _size_table
 from tests.cluster import cis
-from tests.gate import default_versions, moved, variable_page
+from tests.gate import changelog, default_versions, fixed_settings, moved, variable_page
 
 HEADING = "## Variables"
 TABLE = "| variable | type | default | meaning |"
@@ -250,7 +251,7 @@ STATUS_CHECKS = "| Check | Question | Remedy |"
 
 
 def with_status_checks(text: str) -> str:
-    """Update the table of the checks of the playbook status. Their file is parsed, because it imports ansible_collections."""
+    """Update the table of the checks of the playbook status."""
     source = ast.parse((ROOT / "plugins/plugin_utils/_status/_checks.py").read_text(encoding="utf-8"))
     entries = [node.args for node in ast.walk(source) if isinstance(node, ast.Call) and getattr(node.func, "id", "") == "Check"]
     cells = [map(ast.literal_eval, (name, question, remedy)) for name, question, _verdict, remedy in entries]
@@ -317,6 +318,7 @@ def generated() -> dict[Path, str]:
         **{role / "README.md": rendered(role) for role in roles},
         REFERENCE / "variables.md": variable_page.page(variable_rows(roles)),
         REFERENCE / "versions.md": versions(),
+        ROOT / "CHANGELOG.md": linked(changelog.render(ROOT / "changelogs"), directory=ROOT),
         **moved.forwards(),
     }
     tables: dict[Path, Callable[[str], str]] = {
@@ -327,6 +329,7 @@ def generated() -> dict[Path, str]:
         REFERENCE / "sizes.md": with_sizes,
         REFERENCE / "cis.md": with_checks,
         ROOT / "roles/status/README.md": with_status_checks,
+        ROOT / "docs/settings.md": lambda text: with_table(text, fixed_settings.HEADING, fixed_settings.list_rows()),
     }
     return {**pages, **{path: update(pages.get(path) or path.read_text(encoding="utf-8")) for path, update in tables.items()}}
 
