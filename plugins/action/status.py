@@ -24,7 +24,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _pl
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _inventory_records, _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _pool_settings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _hardening, _page, _report
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _hardening, _page, _report, _reservation_notes
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _model as _status_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import BROKEN, HEALTHY, WARNING
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _finding
@@ -52,6 +52,9 @@ WAITING = "status_waiting"
 SHORTEST_PAUSE = 5.0
 MOST_LOOKS = 20
 """Maximum number of looks at the cluster in one run. Each one is an include in the one before it, which costs Ansible more and more time."""
+
+NOTED_VARIABLES = sorted({*_hardening.VARIABLES, *_reservation_notes.VARIABLES})
+"""The variables that the notes of the report depend on."""
 
 
 class ActionModule(_base.LocalAction):
@@ -132,7 +135,7 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, temp
 
 
 class _Machines:
-    """Evaluates the variables about hardening. A value without an expression is converted once for all hosts."""
+    """Evaluates the variables of the notes. A value without an expression is converted once for all hosts."""
 
     def __init__(self, templar: Any, task_vars: Mapping[str, Any]) -> None:
         self._templar, self._task_vars = templar, task_vars
@@ -141,7 +144,7 @@ class _Machines:
     def read(self, variables: Mapping[str, Mapping[str, Any]]) -> dict[str, _status_model.Machine]:
         topology, hostvars, found = _cluster_topology.of(self._task_vars), self._task_vars["hostvars"], {}
         for name, own in variables.items():
-            is_plain = _expressions.is_plain([own[key] for key in _hardening.VARIABLES])
+            is_plain = _expressions.is_plain([own[key] for key in NOTED_VARIABLES])
             context = own if is_plain else {**_ansible.raw_variables(hostvars, name), "hostvars": hostvars}
             found[name] = self._machine(context, kinds=topology["hosts"][name]["kinds"])
         for name, settings in _pool_settings.of_pools(self._templar, self._task_vars).items() if topology["pools"] else ():
@@ -156,7 +159,7 @@ class _Machines:
 
     def _machine(self, variables: Mapping[str, Any], *, kinds: Collection[str]) -> _status_model.Machine:
         evaluator, values = _expressions.Evaluator(self._templar, variables), {}
-        given = {name: raw for name in _hardening.VARIABLES if (raw := variables.get(name)) is not None}
+        given = {name: raw for name in NOTED_VARIABLES if (raw := variables.get(name)) is not None}
         for name, raw in given.items():
             # An expression may need the observation of a host that is unreachable.
             with contextlib.suppress(_expressions.ExpressionError):
@@ -184,7 +187,7 @@ def without_election(variables: Mapping[str, Any]) -> tuple[str, ...]:
 def _read_variables(hostvars: Mapping[str, Any], name: str) -> dict[str, Any]:
     """Only these, because all variables of a host have a copy of its facts."""
     variables = _ansible.raw_variables(hostvars, name)
-    keys = ("status_host", "status_cluster", "status_etcd", "ansible_host", "ansible_user", *_hardening.VARIABLES)
+    keys = ("status_host", "status_cluster", "status_etcd", "ansible_host", "ansible_user", *NOTED_VARIABLES)
     return {key: variables.get(key) for key in keys}
 
 

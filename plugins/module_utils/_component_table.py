@@ -83,6 +83,7 @@ class Component:
         identity: its user in Kubernetes. A standalone component gets a certificate, a kubeconfig in its folder, and its RBAC rules.
         files: files of a standalone component in its folder. Each has the template C(NAME.FILE.j2) in the role node.
         table: its table of nftables, as family and name. It is restarted if the table is gone, and the table is removed with it.
+        is_essential: whether the API or the pods of its host need it. It then comes before the other components when resources are short.
     """
 
     name: str
@@ -96,6 +97,7 @@ class Component:
     identity: Optional[Identity] = None
     files: tuple[str, ...] = ()
     table: str = ""
+    is_essential: bool = True
 
     @property
     def folder(self) -> str:
@@ -382,6 +384,7 @@ PACKAGES = (
                 user="node-exporter",
                 local_ports={9100: "metrics"},
                 metrics="http://127.0.0.1:9100/metrics",
+                is_essential=False,
             ),
         ),
     ),
@@ -408,6 +411,7 @@ PACKAGES = (
                 user="log-shipper",
                 local_ports={8888: "metrics"},
                 metrics="http://127.0.0.1:8888/metrics",
+                is_essential=False,
             ),
         ),
     ),
@@ -423,7 +427,9 @@ PACKAGES = (
                 local_ports={7443: "API, `cluster_api_local_port`", 8405: "metrics, with `node_metrics`"},
                 metrics="http://127.0.0.1:8405/metrics",
             ),
-            Component(name="metrics-proxy", kinds=("node_metrics",), role="monitoring", program="haproxy", user="haproxy"),
+            Component(
+                name="metrics-proxy", kinds=("node_metrics",), role="monitoring", program="haproxy", user="haproxy", is_essential=False
+            ),
             Component(
                 name="etcd-load-balancer",
                 kinds=("etcd_balancer",),
@@ -440,7 +446,11 @@ PACKAGES = (
     ),
     Package(
         name="python3",
-        components=(Component(name="pool-approver", kinds=("pool_approver",), role="masters", program="python3", user="pool-approver"),),
+        components=(
+            Component(
+                name="pool-approver", kinds=("pool_approver",), role="masters", program="python3", user="pool-approver", is_essential=False
+            ),
+        ),
     ),
 )
 

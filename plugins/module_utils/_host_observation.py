@@ -26,7 +26,9 @@ class Kernel(TypedDict):
     modules: bool  # whether it can load any
     cgroup: int  # the version
     swap: bool
+    cpus: int
     memory: int
+    memory_class: int  # GiB, rounded down to a power of two
     memory_cgroup: bool
 
 

@@ -45,6 +45,11 @@ options:
         description:
           - A Jinja2 template on the control node for O(components[].unit). It is searched for as M(ansible.builtin.template) does.
         type: str
+      data_directories:
+        description:
+          - Internal. A component of the collection starts only when the file systems of these directories are mounted.
+        type: list
+        elements: str
       user:
         description:
           - System user that is created if it does not exist, with a group of the same name.
@@ -357,6 +362,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
             "unit": {"type": "str"},
             # Rendered by the action plugin, and never sent to the host.
             "unit_template": {"type": "str"},
+            "data_directories": {"type": "list", "elements": "str"},
             "user": {"type": "str"},
             "directories": {
                 "type": "list",

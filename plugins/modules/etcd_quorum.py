@@ -158,8 +158,10 @@ import dataclasses
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _crash_loops
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import CRASH_LOOP
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _member_plan, _model, _quorum
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,
@@ -259,7 +261,8 @@ class EtcdQuorum:
 
     @staticmethod
     def _runs(unit: str) -> bool:
-        return not _units.unit_states([unit])[unit].ended
+        state = _crash_loops.read_states([unit])[unit]
+        return not state.ended and state.active != CRASH_LOOP
 
 
 def main() -> None:

@@ -216,9 +216,10 @@ ansible_facts:
           description:
             - Whether each feature is available, whether modules can be loaded, the version of cgroups, and whether swap is on.
             - C(memory) is the memory of the host in bytes. C(memory_cgroup) says whether cgroups can limit memory.
+            - C(cpus) is the number of CPUs. C(memory_class) is the installed memory in GiB, rounded down to a power of two.
           returned: always
           type: dict
-          sample: {features: {overlay: true}, modules: true, cgroup: 2, swap: false, memory: 8254390272, memory_cgroup: true}
+          sample: {features: {overlay: true}, modules: true, cgroup: 2, swap: false, cpus: 4, memory: 8254390272, memory_class: 8, memory_cgroup: true}
         probes:
           description: V(absent), V(empty) or V(filled) for each path in O(probes).
           returned: always

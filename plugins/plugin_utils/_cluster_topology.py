@@ -142,6 +142,7 @@ class Scale(TypedDict):
     flannel_nftables: bool
     policies: bool
     pool_checks: bool
+    node_protection: bool
     dns_port: int
 
 

@@ -25,7 +25,7 @@ from typing import Any
 
 import yaml
 
-from plugins.module_utils import _component_table
+from plugins.module_utils import _component_table, _reservations
 from plugins.plugin_utils._inventory import _size_table
 from tests.cluster import cis
 from tests.gate import changelog, default_versions, fixed_settings, moved, variable_page
@@ -310,6 +310,14 @@ def versions() -> str:
     return "\n".join(lines) + "\n"
 
 
+def with_reservations(text: str) -> str:
+    rows = [[f"{size} GiB of memory", *(f"{amount} MiB" for amount in row.values())] for size, row in _reservations.MEBIBYTES.items()]
+    rows.append(
+        [f"each CPU, up to {_reservations.MAX_COUNTED_CPUS}", *(f"{amount}m" for amount in _reservations.MILLICORES_PER_CPU.values())]
+    )
+    return with_table(text, "| Host | Node | Master | etcd member |", (f"| {' | '.join(cells)} |" for cells in rows))
+
+
 def generated() -> dict[Path, str]:
     """The content of all generated pages, by path."""
     roles = sorted(path.parent.parent for path in (ROOT / "roles").glob("*/meta/argument_specs.yml"))
@@ -327,6 +335,7 @@ def generated() -> dict[Path, str]:
         REFERENCE / "files.md": with_units,
         REFERENCE / "modules.md": lambda text: with_modules(text, modules),
         REFERENCE / "sizes.md": with_sizes,
+        ROOT / "docs/resources.md": with_reservations,
         REFERENCE / "cis.md": with_checks,
         ROOT / "roles/status/README.md": with_status_checks,
         ROOT / "docs/settings.md": lambda text: with_table(text, fixed_settings.HEADING, fixed_settings.list_rows()),

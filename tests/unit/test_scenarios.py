@@ -39,7 +39,18 @@ def test_sequence_includes_check_mode_and_idempotence(scenario: Path) -> None:
     if scenario.name not in TOPOLOGIES:
         # Such a scenario tests an operation, so the steps that the topologies cover are optional.
         wanted = [step for step in wanted if step in steps or step in ("create", "converge", "verify", "destroy")]
-    if scenario.name in ("adopt", "adopt_one_master", "air_gap", "applications", "journey", "manual", "official", "ordinary", "together"):
+    if scenario.name in (
+        "adopt",
+        "adopt_one_master",
+        "air_gap",
+        "applications",
+        "journey",
+        "manual",
+        "official",
+        "ordinary",
+        "outage",
+        "together",
+    ):
         # Their tests build the cluster.
         wanted.remove("converge")
     assert [step for step in steps if step in wanted] == wanted

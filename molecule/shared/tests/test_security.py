@@ -225,16 +225,13 @@ def test_units_are_sandboxed(hosts: Mapping[str, Host], group_hosts: Callable[[s
 
 
 @pytest.mark.parametrize("unit", [*CONTROL_PLANE, *NODE_SERVICES])
-def test_units_restart_with_a_limit(
+def test_units_never_give_up_and_come_before_pods(
     hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]], node_names: list[str], unit: str
 ) -> None:
     names = group_hosts("etcd") if unit == "etcd" else node_names if unit in NODE_SERVICES else group_hosts("masters")
-    found = run_parallel(lambda name: unit_properties(hosts[name], unit, ("Restart", "StartLimitBurst", "StartLimitIntervalUSec")), names)
-    assert {properties["Restart"] for properties in found.values()} == {"always"}
-    # If one of them is 0, there is no limit.
-    assert [
-        properties for properties in found.values() if "0" in (properties["StartLimitBurst"], properties["StartLimitIntervalUSec"])
-    ] == []
+    expected = {"Restart": "always", "StartLimitIntervalUSec": "0", "OOMScoreAdjust": "-999"}
+    found = run_parallel(lambda name: unit_properties(hosts[name], unit, expected), names)
+    assert found == dict.fromkeys(names, expected)
 
 
 REQUIRED_FLAGS = {

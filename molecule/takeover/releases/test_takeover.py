@@ -18,9 +18,10 @@ from testinfra.host import Host
 from lab.versions import DEFAULT
 from tests.cluster import releases
 from tests.cluster.api import Api, connect
+from tests.cluster.availability import assert_available
 from tests.cluster.dns import dns_ports
 from tests.cluster.etcd import all_voters, cluster_id, member_roles
-from tests.cluster.hosts import run_command
+from tests.cluster.hosts import run_command, service_properties
 from tests.cluster.lab_command import ROOT
 from tests.cluster.playbook import Run, assert_ok, assert_unchanged, run_playbook
 from tests.cluster.wait import wait_until
@@ -37,11 +38,15 @@ RELEASES: Mapping[str, Mapping[str, Any]] = {
     # The takeover turns node_metrics off, which leaves the certificate of the metrics proxy unused.
     "679dc41d": {"etcd_snapshot_randomized_delay": DELAY, "node_metrics": True},
     "04619ce2": {"etcd_snapshot_randomized_delay": DELAY},
+    "4416c80f": {"etcd_snapshot_randomized_delay": DELAY},
 }
 # Later releases have the lock of the cluster, its history, and the remote.
 WITHOUT_REMOTE = ("94307ed6", "679dc41d")
 # Its lab has pinned an older runc. The takeover removes the pin.
 WITH_OLDER_RUNC = ("679dc41d",)
+WITH_FORMER_DNS_PORT = ("94307ed6", "679dc41d", "04619ce2")
+# Their units differ from those of today only in what needs no restart.
+WITHOUT_RESTART = ("4416c80f",)
 
 
 @dataclass(frozen=True)
@@ -65,6 +70,10 @@ class Built:
     snapshot: str
     remote: str
     sent: Mapping[Path, bytes]
+
+    @property
+    def dns_port(self) -> int:
+        return 1053 if self.commit in WITH_FORMER_DNS_PORT else 53
 
     def run(self, playbook: str, *arguments: str, inventory: Path) -> Run:
         """Run a playbook of this checkout. The user keeps the name that the first release had for a variable."""
@@ -103,7 +112,7 @@ def assert_restored(built: Built, snapshot: Path | str, *, inventory: Path, etcd
     assert member_roles(etcdctl, "m1") == all_voters(MEMBERS)
     assert built.api.get(f"{SECRETS}/before")["data"] == {"key": "dmFsdWU="}
     assert [built.api.request(f"{SECRETS}/{name}").status for name in ("after", "last")] == [404, 404]
-    assert dns_ports(built.api) == {1053}
+    assert dns_ports(built.api) == {built.dns_port}
 
 
 @pytest.fixture(scope="module", params=RELEASES)
@@ -153,6 +162,25 @@ def test_run_is_refused_while_the_release_holds_the_lock(with_remote: Built, inv
     assert (refused.code != 0, "Another run is at work on this cluster" in refused.flat_output) == (True, True), refused.last_lines
 
 
+def read_main_pids(hosts):
+    return {name: {unit: shown["MainPID"] for unit, shown in service_properties(host).items()} for name, host in hosts.items()}
+
+
+def test_one_run_protects_the_units_and_no_request_fails(built, inventory, hosts, addresses):
+    if built.commit not in WITHOUT_RESTART:
+        pytest.skip("the only API server restarts")
+    processes = read_main_pids(hosts)
+    allocatable = built.api.get("/api/v1/nodes/m1")["status"]["allocatable"]
+    with assert_available(built.api, addresses, through="m1", servers=["m1"]):
+        assert_ok(built.run("site", inventory=inventory))
+    assert read_main_pids(hosts) == processes
+    for name, units in processes.items():
+        limits = run_command(hosts[name], f"systemctl show --value --property=StartLimitIntervalUSec {' '.join(units)}")
+        assert set(limits.split()) == {"0"}, name
+    assert built.api.get("/api/v1/nodes/m1")["status"]["allocatable"] == allocatable
+    assert "workers_reserve_resources" in [note.get("setting") for note in status(built, inventory)[1]["notes"]]
+
+
 def test_site_keeps_the_cluster_and_its_data(built: Built, inventory: Path, etcdctl: Callable[..., str], hosts: Mapping[str, Host]) -> None:
     before, versions = cluster_id(etcdctl, "m1"), versions_in_use(hosts)
     run = assert_ok(built.run("site", inventory=inventory))
@@ -160,7 +188,7 @@ def test_site_keeps_the_cluster_and_its_data(built: Built, inventory: Path, etcd
     assert {package: now for package, now in versions_in_use(hosts).items() if now != versions.get(package, now)} == {}
     assert (cluster_id(etcdctl, "m1"), member_roles(etcdctl, "m1")) == (before, all_voters(MEMBERS))
     assert [built.api.get(f"{SECRETS}/{name}")["data"] for name in ("before", "after")] == [{"key": "dmFsdWU="}] * 2
-    assert dns_ports(built.api) == {1053}, "the policies of its users may name this port"
+    assert dns_ports(built.api) == {built.dns_port}, "the policies of its users may name this port"
     assert "etcd_snapshot_spread is deprecated" in run.flat_output
     assert run_command(hosts["e2"], "systemctl show --value --property=RandomizedDelayUSec etcd-snapshot.timer").strip() == "1min 17s"
 

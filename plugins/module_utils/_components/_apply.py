@@ -9,9 +9,11 @@ import dataclasses
 import time
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import (
+    _crash_loops,
     _drift,
+    _former_units,
     _model,
     _observe,
     _override_plan,
@@ -26,8 +28,8 @@ READINESS_POLL_SECONDS = 0.25
 SYSTEMD_POLL_SECONDS = 1.0
 """Pause between two queries of systemd while a component is not ready. Each query starts a process, which is slow on small hosts."""
 
-MAX_AUTOMATIC_RESTARTS = 5
-"""A component that ran before counts as failed after this many automatic restarts. systemd itself would try 20 times or more."""
+FIRST_START_SECONDS = 30.0
+"""A component that did not run before may be in a crash loop for this long, because it may need one that is still starting."""
 
 
 # Not frozen, because Python sets __traceback__ when an exception is raised again.
@@ -50,13 +52,13 @@ class ComponentOnHost:
     """Applies the definition of one component on this host."""
 
     def __init__(self, component: _model.Component, digests: _files.Digests) -> None:
-        self._component = component
         self._digests = digests
         self._former: dict[str, bytes | None] = {}
         self._record: dict[str, Any] = _files.read_json(_observe.record_path(component.name)) or {}
         self.started_at = 0.0
         self.restarted: dict[str, float] = {}
         self.facts = _observe.facts_of(component, digests)
+        self._component = _former_units.keep_installed_unit(component, self.facts.files)
         self.steps = _plan.plan(component, self.facts)
         self._refuse_overrides()
 
@@ -110,6 +112,8 @@ class ComponentOnHost:
 
     def finish(self, *, wait: bool) -> None:
         """Wait until the component is ready, make its repairs, and update its record."""
+        if not self.started_at and any(step.target == self._component.protection_path for step in self.steps):
+            _units.apply_oom_score(self.service)
         if wait and self._component.state == _model.STARTED:
             self._wait_ready()
         if wait if self.started_at else self.has_step(_plan.REPAIR):
@@ -222,13 +226,14 @@ class ComponentOnHost:
         component = self._component
         cause, failed = "", False
         queried_at = 0.0
+        began = time.monotonic()
 
         def ready() -> bool:
             nonlocal cause, failed, queried_at
             cause = _observe.why_not_ready(component.ready, since=self.started_at)
             if not cause or time.monotonic() >= queried_at + SYSTEMD_POLL_SECONDS:
                 queried_at = time.monotonic()
-                state, failed = self._why_not_running()
+                state, failed = self._why_not_running(waited=queried_at - began)
                 # Check again: the first answer may have come from the old process, just before it ended.
                 cause = state or _observe.why_not_ready(component.ready, since=self.started_at)
             return not cause or failed
@@ -243,18 +248,25 @@ class ComponentOnHost:
         journal = _units.why_failed(self._component.service, since=self.started_at)
         return NotReadyError(component=self._component.name, cause=cause, journal=journal, rolled_back=False)
 
-    def _why_not_running(self) -> tuple[str, bool]:
+    def _why_not_running(self, *, waited: float) -> tuple[str, bool]:
         """Why the new process does not run, empty if it does; and whether waiting longer is useless."""
         unit = _observe.unit_of(self._component, self._digests)
         if unit.active != "active":
             restarts = _units.unit_states([self.service])[self.service].restarts
-            # A new component may restart while it waits for another one. An explicit start resets systemd's counter.
-            if self.facts.unit.process and restarts >= MAX_AUTOMATIC_RESTARTS:
+            # An explicit start resets systemd's counter.
+            if restarts >= _crash_loops.MIN_RESTARTS and not self._may_still_recover(unit, waited):
                 return f"it exited {restarts} times", True
             return f"the state of its unit is {unit.active}", unit.active == "failed"
         if unit.inputs != _model.inputs_digest(self._component, self.facts.files):
             return "its old process still runs", False
         return "", False
+
+    def _may_still_recover(self, unit: _model.Unit, waited: float) -> bool:
+        """Whether a crash loop may only be a wait for another component."""
+        if self.facts.unit.process:
+            return False
+        # flanneld exits until kubelet has registered its node, which takes minutes on a slow host.
+        return unit.process or waited < FIRST_START_SECONDS or self._component.name in _component_table.of_pod_network()
 
     def _restore_and_restart(self) -> bool:
         """Restore the files that this run changed, and start the component with them. Returns whether it became ready."""

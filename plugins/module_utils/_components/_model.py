@@ -28,6 +28,9 @@ STARTED = "started"
 STOPPED = "stopped"
 ABSENT = "absent"
 
+CRASH_LOOP = "auto-restart"
+"""The state of a unit whose process exits soon after each start. Units have no start limit, so systemd never calls them failed."""
+
 
 class ComponentError(Exception):
     """The definition of a component is invalid."""
@@ -143,6 +146,11 @@ class Component:
     def inputs_path(self) -> str:
         return f"{UNIT_DIRECTORY}/{self.service}.d/50-inputs.conf"
 
+    @property
+    def protection_path(self) -> str:
+        """The drop-in with the restart policy and the priority. It comes first by name, so drop-ins of users win."""
+        return f"{UNIT_DIRECTORY}/{self.service}.d/00-protection.conf"
+
     def written(self) -> tuple[File, ...]:
         """Files that the collection writes for the component, with its unit file."""
         unit = (File(self.unit_path, self.unit, mode="0600"),) if self.unit else ()
@@ -158,7 +166,7 @@ class Unit:
     """Observed state of a unit and its process.
 
     Attributes:
-        active: systemd's ActiveState.
+        active: systemd's ActiveState, or C(auto-restart) for a unit in a crash loop.
         enabled: whether systemd starts it at boot.
         static: whether it cannot be enabled or disabled directly.
         invocation: invocation ID of its last start; empty if it was never started.
@@ -179,7 +187,7 @@ class Unit:
 
     @property
     def running(self) -> bool:
-        return self.active in ("active", "activating", "reloading")
+        return self.active in ("active", "activating", "reloading", CRASH_LOOP)
 
 
 @dataclasses.dataclass(frozen=True)

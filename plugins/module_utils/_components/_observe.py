@@ -16,7 +16,7 @@ from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _drift, _model, _overrides
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _crash_loops, _drift, _model, _overrides
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _processes, _units, _users
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
 
@@ -68,7 +68,7 @@ def ready_of(record: Mapping[str, Any]) -> _model.Ready | None:
 def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]], digests: _files.Digests) -> Observation:
     """The sections C(files) and C(components) of an observation, for the named components. Their records say what to look at."""
     names = list(names)
-    states = _units.unit_states(f"{name}.service" for name in names)
+    states = _crash_loops.read_states(f"{name}.service" for name in names)
     files: dict[str, Any] = {}
     components: dict[str, Component] = {}
     for name in names:

@@ -10,8 +10,10 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._former_units import keep_installed_unit
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import (
     ABSENT,
+    CRASH_LOOP,
     STOPPED,
     Component,
     Facts,
@@ -58,6 +60,7 @@ def plan(component: Component, facts: Facts) -> list[ComponentStep]:
     """Steps from the observed state of a component to its definition, in order; empty if nothing differs."""
     if component.state == ABSENT:
         return _plan_absent(component, facts)
+    component = keep_installed_unit(component, facts.files)
     steps = _plan_files(component, facts)
     digest = inputs_digest(component, facts.files)
     inputs = inputs_file(component, digest)
@@ -106,6 +109,8 @@ def _plan_unit(component: Component, facts: Facts, digest: str) -> list[Componen
         steps.append(ComponentStep("enable", component.service))
     if not unit.running:
         steps.append(ComponentStep("start", component.service, "it is " + unit.active))
+    elif unit.active == CRASH_LOOP:
+        steps.append(ComponentStep("start", component.service, "it is in a crash loop"))
     elif reason := _why_restart(component, facts, digest):
         steps.append(ComponentStep("restart" if unit.process else "start", component.service, reason))
     elif reason := _why_reload(component, facts):

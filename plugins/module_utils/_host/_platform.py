@@ -10,6 +10,7 @@ import platform
 import sys
 from typing import TYPE_CHECKING
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _reservations
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
 
 if TYPE_CHECKING:
@@ -45,12 +46,15 @@ def _distribution() -> str:
 def kernel(features: list[str]) -> Kernel:
     filesystems = (_files.read_file("/proc/filesystems") or b"").decode().split()
     controllers = _files.read_file("/sys/fs/cgroup/cgroup.controllers")  # only with cgroups of version 2
+    memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
     return {
         "features": {name: os.path.exists(name) if name.startswith("/") else name in filesystems for name in features},
         "modules": os.path.exists("/proc/modules"),
         "cgroup": 1 if controllers is None else 2,
         "swap": len((_files.read_file("/proc/swaps") or b"").splitlines()) > 1,
-        "memory": os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE"),
+        "cpus": os.cpu_count() or 1,
+        "memory": memory,
+        "memory_class": _reservations.classify_memory(memory),
         # The kernel option cgroup_disable=memory does not show it, because a later cgroup_enable=memory overrides it on a Raspberry Pi.
         "memory_cgroup": os.path.exists("/sys/fs/cgroup/memory") if controllers is None else b"memory" in controllers.split(),
     }

@@ -33,6 +33,12 @@ def parent(pid: int) -> int:
     return int(content.rsplit(b")", 1)[1].split()[1]) if content else 0
 
 
+def list_cgroup(member: int) -> list[int]:
+    """All processes in the cgroup of a process."""
+    cgroup = _files.read_file(f"/proc/{member}/cgroup")
+    return [pid for pid in every() if _files.read_file(f"/proc/{pid}/cgroup") == cgroup]
+
+
 def program(pid: int) -> str:
     """Path of the program that a process runs, even if that file was deleted; empty if the process has ended."""
     try:

@@ -11,10 +11,11 @@ import json
 import socket
 import time
 from collections.abc import Iterable, Mapping, Sequence
+from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _failure_cause
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _processes
 
 # Journal fields with the invocation ID of a unit: the first in messages of systemd about it, the second in messages of the unit.
 _INVOCATION = ("INVOCATION_ID", "_SYSTEMD_INVOCATION_ID")
@@ -102,6 +103,22 @@ def running_services(names: Sequence[str]) -> list[str]:
 
 def systemctl(*arguments: str, timeout: float = 180.0) -> None:
     _host.run(["systemctl", *arguments], timeout=timeout)
+
+
+def apply_oom_score(unit: str) -> None:
+    """Give the processes of a running unit the OOMScoreAdjust that systemd would set only at the next start."""
+    output = _host.run(["systemctl", "show", "--property=MainPID,OOMScoreAdjust", unit]).out
+    properties = dict(line.split("=", 1) for line in output.splitlines())
+    main_pid = int(properties["MainPID"])
+    if not main_pid:
+        return
+    for pid in _processes.list_cgroup(main_pid):
+        # A process may have ended, and a host that is a container may not lower the score. systemd ignores that too.
+        with contextlib.suppress(OSError):
+            score = Path(f"/proc/{pid}/oom_score_adj")
+            # Any other score was chosen on purpose, such as by a container runtime for its shims.
+            if int(score.read_text(encoding="ascii")) == 0:
+                score.write_text(properties["OOMScoreAdjust"], encoding="ascii")
 
 
 def write_to_journal(unit: str, message: str) -> None:

@@ -16,7 +16,7 @@ import urllib.request
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _reservations
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _apply as _artifacts_apply
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _apply, _observe, _outdated_pods
@@ -111,8 +111,16 @@ def outdated_pods(wanted: Mapping[str, str]) -> str:
 def components(definition: Definition, *, name: str, address: str, resolver: str) -> list[_components_model.Component]:
     """The components with the values of one machine."""
     text = json.dumps(definition["components"])
-    for mark, value in ((_model.NAME_MARK, name), (_model.ADDRESS_MARK, address), (_model.RESOLVER_MARK, resolver)):
-        text = text.replace(mark, value)
+    kernel = _platform.kernel([])
+    values = {
+        _model.NAME_MARK: name,
+        _model.ADDRESS_MARK: address,
+        _model.RESOLVER_MARK: resolver,
+        _model.MEBIBYTES_MARK: _reservations.reserve_mebibytes(["node"], memory_class=kernel["memory_class"]),
+        _model.MILLICORES_MARK: _reservations.reserve_millicores(["node"], cpus=kernel["cpus"]),
+    }
+    for mark, value in values.items():
+        text = text.replace(mark, str(value))
     return [_components_model.parse(entry) for entry in json.loads(text)]
 
 

@@ -43,6 +43,8 @@ REFRESHED = "quorate.io/refreshed"
 
 # A definition is rendered once for all machines of a pool, with these in place of their own values. YAML quotes a text that starts with @.
 NAME_MARK, ADDRESS_MARK, RESOLVER_MARK = "@NODE_NAME@", "@NODE_ADDRESS@", "@NODE_RESOLVER@"
+MEBIBYTES_MARK = "@RESERVED_MEBIBYTES@"
+MILLICORES_MARK = "@RESERVED_MILLICORES@"
 
 Node = Mapping[str, Any]
 

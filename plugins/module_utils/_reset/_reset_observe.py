@@ -41,6 +41,8 @@ RECORDS = (
 )
 INTERFACES = "/sys/class/net"
 SETTINGS = "/etc/"
+# kubelet writes it for a graceful shutdown.
+LOGIND_DROP_IN = "/etc/systemd/logind.conf.d/99-kubelet.conf"
 # With cgroups of version 1 there is one in each hierarchy, and systemd removes only some of them.
 POD_CGROUPS = tuple(f"/sys/fs/cgroup/{hierarchy}{name}" for hierarchy in ("", "*/") for name in ("kubepods", "kubepods.slice"))
 
@@ -90,6 +92,8 @@ def _possible_files(records: dict[str, dict[str, Any]]) -> list[str]:
     """Files in the records, in the order of removal: files of components, then keys and certificates, then programs."""
     certificates, artifacts = _pki_observe.read_record(), _artifacts_observe.record()
     paths = [path for record in records.values() for path in record.get("files", [])]
+    if "kubelet" in records:
+        paths.append(LOGIND_DROP_IN)
     pairs = [path for path, entry in certificates["certificates"].items() for path in (path, entry["key"])]
     paths += [*pairs, *certificates["trust"], *certificates["retired"]]
     paths += [path for path, mode in artifacts.items() if mode != _artifacts_observe.LINK or _is_our_link(path, artifacts)]

@@ -11,6 +11,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import File as ObservedFile
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _unit_protection
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
 
 
@@ -43,7 +44,21 @@ def _rendered(entry: Mapping[str, Any], templates: _templates.Templates) -> dict
     component = _with_text(entry, "unit_template", "unit", templates)
     if entry.get("files"):
         component["files"] = [_with_text(file, "template", "content", templates) for file in entry["files"]]
+    component.pop("data_directories", None)
+    if entry.get("unit_template") and (drop_in := _build_protection(entry, component["unit"], templates)):
+        component["files"] = [*(component.get("files") or ()), drop_in]
     return component
+
+
+def _build_protection(entry: Mapping[str, Any], unit: str, templates: _templates.Templates) -> dict[str, Any] | None:
+    """Build the drop-in of a component of the collection. A component that a user has defined gets none."""
+    if entry["name"] in _unit_protection.COMPONENTS:
+        # systemd would refuse an empty or a relative path.
+        directories = [path for path in entry.get("data_directories") or () if path.startswith("/")]
+        return _unit_protection.build_drop_in(entry["name"], unit=unit, data_directories=directories)
+    if "RemainAfterExit=yes" in unit and templates.is_own(entry["unit_template"]):
+        return _unit_protection.build_retry_drop_in(entry["name"])
+    return None
 
 
 def _with_text(entry: Mapping[str, Any], template: str, text: str, templates: _templates.Templates) -> dict[str, Any]:

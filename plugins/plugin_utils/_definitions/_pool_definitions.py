@@ -104,7 +104,7 @@ class Definition:
             "commands": Partial({"haproxy": None}),
             "components": {},
             "files": Partial({_host_files.KUBERNETES_CHAIN: Partial({"digest": chain})}),
-            "kernel": Partial({"modules": True}),
+            "kernel": Partial({"modules": True, "cpus": None, "memory_class": None}),
             "probes": Partial({"/etc/NetworkManager": "filled"}),
             "system": Partial({"resolver": Partial({"path": _model.RESOLVER_MARK})}),
         }

@@ -30,6 +30,7 @@ CHOICES = {
     "nftables": "kube-proxy uses nftables by default",
     "flannel_nftables": "flannel uses nftables by default",
     "policies": "the kernels can enforce NetworkPolicies",
+    "node_protection": "nodes reserve resources and shut down gracefully by default",
     "pool_checks": "machines of pools join only if they pass the checks of hosts",
 }
 """Defaults that only new clusters get."""
@@ -51,6 +52,7 @@ class Scale:
         flannel_nftables: likewise for flannel and hostPorts. Older clusters may have rules of iptables that rely on theirs.
         policies: whether NetworkPolicies are enforced by default. Those of older clusters may block what works today.
         pool_checks: whether an unfit machine of a pool is refused. The pools of older clusters have to keep growing, so theirs only warn.
+        node_protection: whether nodes reserve resources and shut down gracefully by default. The pods of older clusters may not fit then.
         dns_port: the port of CoreDNS that the cluster was built with. Its NetworkPolicies may name it.
     """
 
@@ -65,6 +67,7 @@ class Scale:
     flannel_nftables: bool = False
     policies: bool = False
     pool_checks: bool = False
+    node_protection: bool = False
     dns_port: int = FORMER_DNS_PORT
 
 

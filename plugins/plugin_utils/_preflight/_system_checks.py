@@ -14,6 +14,7 @@ import re
 from collections.abc import Iterator, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _firewall, _kernel_modules, _selinux
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import CRASH_LOOP
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Folder, Observation, System
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host
@@ -87,7 +88,7 @@ def _overrides(host: Host, observation: Observation, *, is_error: bool) -> Itera
 
 def _taken_ports(wanted: Sequence[_ports.Port], observation: Observation) -> Iterator[Finding]:
     components = observation["components"]
-    started = {name for name, one in components.items() if one["unit"]["active"] not in ("inactive", "failed")}
+    started = {name for name, one in components.items() if one["unit"]["active"] not in ("inactive", "failed", CRASH_LOOP)}
     ports = _ports.taken(wanted, observation["system"]["listeners"], started=started.union(observation["unmanaged_services"]))
     # The kernel keeps the port of a tunnel while its program is stopped.
     for port in {one.number: one for one in ports if one.protocol == "tcp" or one.component not in components}.values():

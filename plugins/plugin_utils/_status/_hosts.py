@@ -9,6 +9,7 @@ import re
 from collections.abc import Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import CRASH_LOOP
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _pod_network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._control_plane import margin
@@ -47,7 +48,7 @@ COMPONENT_CATEGORIES = {
 """The category of each component. All others belong to the nodes."""
 
 RUNNING = ("active", "reloading")
-UNIT_STATES = {"inactive": "is stopped", "failed": "has failed"}
+UNIT_STATES = {"inactive": "is stopped", "failed": "has failed", CRASH_LOOP: "is in a crash loop"}
 
 NEEDED_BY_PODS = re.compile(r"^net\.ipv4\.ip_forward |^net\.bridge\.bridge-nf-call-iptables |module br_netfilter ")
 

@@ -273,7 +273,7 @@ class Settings:
 
 @dataclasses.dataclass(frozen=True)
 class Machine:
-    """A host or a pool, with the variables about hardening that the inventory sets for it. The C(unknown) ones cannot be computed."""
+    """A host or a pool, with the variables of the notes that the inventory sets for it. The C(unknown) ones cannot be computed."""
 
     kinds: Collection[str]
     values: Mapping[str, Any] = dataclasses.field(repr=False)

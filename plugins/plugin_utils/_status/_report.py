@@ -15,6 +15,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
     _findings,
     _hardening,
+    _reservation_notes,
     _symptoms,
     _terms,
     _upkeep,
@@ -58,6 +59,7 @@ def data(facts: Facts) -> dict[str, Any]:
         "notes": [
             *({"category": _terms.VERSIONS, "what": what} for what in _version_notes.notes(facts)),
             *_hardening.notes(facts.machines),
+            *_reservation_notes.build_notes(facts.machines, reserves_by_default=facts.topology["scale"]["node_protection"]),
         ],
         "hosts": _hosts(facts, found),
         "etcd": _etcd(facts),

@@ -16,6 +16,7 @@ import re
 import ssl
 import subprocess
 import sys
+import time
 from collections.abc import Iterable, Iterator, Mapping
 
 SNAPSHOT = re.compile(r"\d{8}T\d{6}Z\.db")
@@ -29,6 +30,9 @@ HELP = {
     "quorate_drill_pass_time_seconds": "When a drill of the latest backup last passed, in seconds since the epoch. 0 if none is recorded.",
     "quorate_etcd_snapshot_time_seconds": "When the newest snapshot of etcd on this host was saved, in seconds since the epoch.",
 }
+
+UNIT_PROPERTIES = "ActiveState,UnitFileState,NRestarts,ActiveEnterTimestampMonotonic"
+STABLE_SECONDS = 5
 
 
 def output(*command: str) -> str:
@@ -52,11 +56,20 @@ def certificates(state: str) -> Iterator[tuple[str, float]]:
 def components(state: str) -> Iterator[tuple[str, float]]:
     """For each component that the collection installed, whether it is active."""
     names = sorted(name[:-5] for name in os.listdir(os.path.join(state, "components")) if name.endswith(".json"))
-    shown = output("systemctl", "show", "--property=ActiveState,UnitFileState", *(f"{name}.service" for name in names)) if names else ""
+    shown = output("systemctl", "show", f"--property={UNIT_PROPERTIES}", *(f"{name}.service" for name in names)) if names else ""
     for name, lines in zip(names, shown.strip().split("\n\n")):
         states = dict(line.split("=", 1) for line in lines.splitlines())
-        # A timer starts a static unit, such as etcd-snapshot. It is inactive most of the time.
-        yield name, float(states["ActiveState"] == "active" or (states["UnitFileState"] == "static" and states["ActiveState"] != "failed"))
+        yield name, float(is_up(states))
+
+
+def is_up(states: dict[str, str]) -> bool:
+    # A timer starts a static unit, such as etcd-snapshot. It is inactive most of the time.
+    if states["UnitFileState"] == "static":
+        return states["ActiveState"] != "failed"
+    # A unit in a crash loop is active for a moment after each start, which would end its alert.
+    age = time.monotonic() - int(states["ActiveEnterTimestampMonotonic"]) / 1e6
+    has_just_crashed = int(states["NRestarts"]) > 0 and age < STABLE_SECONDS
+    return states["ActiveState"] == "active" and not has_just_crashed
 
 
 def snapshots(folder: str) -> Iterator[float]:

@@ -7,6 +7,12 @@ workers_kube_proxy_flags: {}
 workers_kubelet_config: {}
 workers_kube_proxy_config: {}
 
+# Whether kubelet keeps memory and CPU from pods, by the size and the roles of its host. Older and adopted clusters have false.
+workers_reserve_resources: "{{ cluster_topology.scale.node_protection }}"
+
+# Whether pods get 30 s to stop when their host shuts down. Older and adopted clusters have false.
+workers_graceful_shutdown: "{{ cluster_topology.scale.node_protection }}"
+
 # kube-proxy mode: iptables or nftables. auto is nftables if all kernels supported it when the cluster was built. Older clusters have iptables.
 workers_kube_proxy_mode: auto
 
@@ -16,6 +22,9 @@ workers_network_ready_path: "{{ cluster_topology.network.ready_path }}"
 # Templates of the units.
 workers_kubelet_unit_template: kubelet.service.j2
 workers_kube_proxy_unit_template: kube-proxy.service.j2
+
+# Template of the drop-in that puts system.slice before pods.
+workers_system_slice_template: system-slice.conf.j2
 
 # Seconds to wait for each component to become ready.
 workers_ready_timeout: 120

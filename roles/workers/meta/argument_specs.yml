@@ -35,6 +35,21 @@ argument_specs:
           - C(KubeProxyConfiguration), merged over that of the collection.
         type: dict
         default: {}
+      workers_reserve_resources:
+        description:
+          - Whether kubelet keeps memory, CPU and process IDs from pods, by the size and the roles of its host. See docs/resources.md.
+          - By default V(true), unless C(pki/scale.json) lacks C(node_protection).
+        type: bool
+      workers_graceful_shutdown:
+        description:
+          - Whether pods get 30 seconds to stop when their host shuts down.
+          - By default V(true), unless C(pki/scale.json) lacks C(node_protection).
+        type: bool
+      workers_system_slice_template:
+        description:
+          - Template of the drop-in that gives C(system.slice) priority over pods.
+        type: str
+        default: system-slice.conf.j2
       workers_kube_proxy_mode:
         description:
           - kube-proxy mode.

@@ -45,7 +45,7 @@ class Host(Server):
     def host_facts(self, given):
         state = self.state
         data = state["data"].get(OBJECTS.unit)
-        kernel = {"modules": True, "cgroup": 2, "swap": False, "memory": 2**33, "memory_cgroup": True}
+        kernel = {"modules": True, "cgroup": 2, "swap": False, "memory": 2**33, "memory_cgroup": True, "memory_class": 8, "cpus": 4}
         subnet = "10.{}.{}.0/24".format(*state["address"].split(".")[2:])
         network = {"subnet": subnet, "stale": "", "silent": [], "confined": False}
         observation = {

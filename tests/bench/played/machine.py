@@ -15,7 +15,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _observe, _timer_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _former_units, _model, _observe, _timer_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
 from tests import claims
@@ -237,6 +237,7 @@ class Machine:
     def _install(self, component: _model.Component) -> None:
         """Write the files of a component, and start its unit."""
         files = self.state["files"]
+        component = _former_units.keep_installed_unit(component, files)
         self._remove(component.name, keep=() if component.state == _model.ABSENT else component.paths())
         if component.state == _model.ABSENT:
             return

@@ -7,6 +7,8 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _reservations
+
 from .harness import Host, Server
 
 
@@ -70,6 +72,8 @@ def test_kernel(host: Host, observed: Mapping[str, Any]) -> None:
         "swap": len(host.ssh("cat /proc/swaps").splitlines()) > 1,
         "memory": int(host.ssh("grep MemTotal /proc/meminfo").split()[1]) * 1024,
         "memory_cgroup": True,
+        "memory_class": _reservations.classify_memory(observed["kernel"]["memory"]),
+        "cpus": int(host.ssh("getconf _NPROCESSORS_ONLN")),
     }
 
 

@@ -22,7 +22,16 @@ EMPTY_HOST: dict[str, Any] = {
         ["/etc/etcd/bootstrap.env", "/etc/kubernetes/cluster.json", "/etc/kubernetes/flanneld/net-conf.json", "/sys/fs/selinux/enforce"]
     ),
     "etcd": {"free": 10**12, "trouble": None, "quorum": False, "member": "", "cluster": "", "sd_card": False},
-    "kernel": {"features": {}, "modules": True, "cgroup": 2, "swap": False, "memory": 10**10, "memory_cgroup": True},
+    "kernel": {
+        "features": {},
+        "modules": True,
+        "cgroup": 2,
+        "swap": False,
+        "memory": 10**10,
+        "memory_cgroup": True,
+        "memory_class": 8,
+        "cpus": 4,
+    },
     "node": None,
     "platform": {"architecture": "amd64", "kernel": "6.1", "python": "3.11.2", "hostname": "m1", "system": "debian 12"},
     "probes": dict.fromkeys(["/var/lib/etcd/member/wal", "/etc/NetworkManager", "/etc/redhat-release"], "absent"),

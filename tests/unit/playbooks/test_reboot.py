@@ -131,7 +131,16 @@ def observation(name: str, **others: Any) -> dict[str, Any]:
         "etcd": {"free": 10**12, "trouble": "", "quorum": True, "member": "1", "cluster": "1", "sd_card": False}
         if name in MASTERS
         else None,
-        "kernel": {"features": {}, "modules": True, "cgroup": 2, "swap": False, "memory": 10**12, "memory_cgroup": True},
+        "kernel": {
+            "features": {},
+            "modules": True,
+            "cgroup": 2,
+            "swap": False,
+            "memory": 10**12,
+            "memory_cgroup": True,
+            "memory_class": 8,
+            "cpus": 4,
+        },
         "platform": {"architecture": "amd64", "kernel": "6.1", "python": "3.11.2", "hostname": name, "system": "debian 12"},
         "reboot": {"reasons": [KERNEL], "planned": False, "rebooted": False, "boot": "1"},
         **others,

@@ -14,11 +14,17 @@ import runpy
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _versions
 from tests.bench.played.cluster import ROOT, Cluster
 from tests.cluster import releases
 
 pytestmark = pytest.mark.long
+
+# The minor version of Kubernetes that each release builds.
+RELEASES = {"04619ce2": "1.36", "4416c80f": "1.37"}
+
+
+def read_default_versions(release, minor):
+    return runpy.run_path(str(release / "plugins/module_utils/_component_table.py"))["versions"](minor)
 
 
 def files(folder):
@@ -39,7 +45,7 @@ def answers_for(release):
     return watch
 
 
-@pytest.fixture(scope="module", params=["04619ce2"])
+@pytest.fixture(scope="module", params=RELEASES)
 def cluster(request, tmp_path_factory):
     """The release has made a backup, and then replaced the key of its Secrets."""
     found = Cluster(tmp_path_factory.mktemp("played"), masters=1)
@@ -47,7 +53,7 @@ def cluster(request, tmp_path_factory):
     found.collection = releases.check_out(request.param, found.folder / "release")
     found.watch = answers_for(found.collection)
     # The defaults of the release, which this checkout has to keep without being told.
-    former = _versions.UNRECORDED["1.36"]
+    former = read_default_versions(found.collection, RELEASES[request.param])
     found.variables["cluster_version"] = former["kubernetes"]
     for package, version in former.items():
         (programs := found.folder / "programs" / package / version / "amd64").mkdir(parents=True, exist_ok=True)

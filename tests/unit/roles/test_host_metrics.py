@@ -28,6 +28,7 @@ def test_metrics_of_certificates_components_and_snapshots(tmp_path: Path) -> Non
         "etcd": ("active", "enabled"),
         "etcd-snapshot": ("inactive", "static"),
         "flanneld": ("inactive", "enabled"),
+        "kube-proxy": ("active", "enabled"),
         "kubelet": ("failed", "enabled"),
         "other-timer": ("failed", "static"),
     }
@@ -42,10 +43,16 @@ def test_metrics_of_certificates_components_and_snapshots(tmp_path: Path) -> Non
         os.utime(snapshots / name, (saved, saved))
     programs = tmp_path / "bin"
     programs.mkdir()
-    shown = "\n\n".join(f"ActiveState={active}\nUnitFileState={file}" for active, file in states.values())
+    # All have crashed before. The process of kube-proxy is new, however long this test takes.
+    activated = {"kube-proxy": int((time.monotonic() + 600) * 1e6)}
+    shown = "\n\n".join(
+        f"ActiveState={active}\nUnitFileState={file}\nNRestarts=9\nActiveEnterTimestampMonotonic={activated.get(name, 1)}"
+        for name, (active, file) in states.items()
+    )
     units = " ".join(f"{name}.service" for name in states)
     (programs / "systemctl").write_text(
-        f'#!/bin/sh\n[ "$*" = "show --property=ActiveState,UnitFileState {units}" ] && echo "{shown}"\n', encoding="utf-8"
+        f'#!/bin/sh\n[ "$*" = "show --property=ActiveState,UnitFileState,NRestarts,ActiveEnterTimestampMonotonic {units}" ] && echo "{shown}"\n',
+        encoding="utf-8",
     )
     (programs / "systemctl").chmod(0o755)
 
@@ -62,6 +69,7 @@ def test_metrics_of_certificates_components_and_snapshots(tmp_path: Path) -> Non
         'quorate_component_active{name="etcd"}': "1",
         'quorate_component_active{name="etcd-snapshot"}': "1",
         'quorate_component_active{name="flanneld"}': "0",
+        'quorate_component_active{name="kube-proxy"}': "0",
         'quorate_component_active{name="kubelet"}': "0",
         'quorate_component_active{name="other-timer"}': "0",
         "quorate_drill_begin_time_seconds": "1700",

@@ -25,6 +25,7 @@ __container_runtime_containerd_config:
 __container_runtime_containerd:
   - name: containerd
     unit_template: "{{ container_runtime_unit_template }}"
+    data_directories: ["{{ __container_runtime_containerd_settings.get('root', '') }}"]
     directories:
       - path: /etc/cni/net.d
     files: "{{ __container_runtime_containerd_files + __container_runtime_common.files }}"

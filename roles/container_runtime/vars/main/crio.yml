@@ -28,6 +28,7 @@ __container_runtime_crio_config:
 __container_runtime_crio:
   - name: crio
     unit_template: "{{ container_runtime_crio_unit_template }}"
+    data_directories: ["{{ __container_runtime_crio_settings.crio.get('root', '') }}"]
     directories:
       - path: /etc/cni/net.d
     files: "{{ __container_runtime_crio_files + __container_runtime_common.files }}"

@@ -29,6 +29,7 @@ __etcd_objects_components:
     unit_template: "{{ etcd_unit_template }}"
     user: etcd
     directories: "{{ __etcd_directories }}"
+    data_directories: "{{ [__etcd_directory, __etcd_log_directory] | select | list }}"
     files:
       - path: /etc/etcd/bootstrap.env
         template: bootstrap.env.j2
@@ -50,6 +51,7 @@ __etcd_events_components:
     unit_template: "{{ etcd_events_unit_template }}"
     user: etcd
     directories: "{{ __etcd_directories }}"
+    data_directories: "{{ [__etcd_directory, __etcd_log_directory] | select | list }}"
     files:
       - path: /etc/etcd/events-bootstrap.env
         template: bootstrap.env.j2

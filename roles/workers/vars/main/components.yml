@@ -26,7 +26,8 @@ __workers_parts:
 __workers_former_components: "{{ [] if cluster_topology.api.balanced else [{'name': 'api-load-balancer', 'state': 'absent'}] }}"
 
 __workers_kubelet_settings: >-
-  {{ __workers_kubelet_config | quorate.kubernetes.merge_settings(__workers_kubelet_docker_config, __workers_kubelet_eviction_config, workers_kubelet_config) }}
+  {{ __workers_kubelet_config | quorate.kubernetes.merge_settings(
+  __workers_kubelet_docker_config, __workers_kubelet_protection, __workers_kubelet_eviction_config, workers_kubelet_config) }}
 __workers_kubelet_kubeconfig: >-
   {{ cluster_topology.api.local | quorate.kubernetes.kubeconfig(user='kubelet', directory='/etc/kubernetes/kubelet') }}
 __workers_kube_proxy_kubeconfig: >-
@@ -35,6 +36,7 @@ __workers_kube_proxy_kubeconfig: >-
 __workers_kubelet_components:
   - name: kubelet
     unit_template: "{{ workers_kubelet_unit_template }}"
+    data_directories: [/var/lib/kubelet, /var/log/pods]
     directories:
       - path: /etc/kubernetes/kubelet
         mode: "0700"
@@ -45,6 +47,9 @@ __workers_kubelet_components:
       - path: /etc/kubernetes/cluster.json
         content: "{{ cluster_topology.fixed_settings | to_nice_json(indent=2) }}"
         mode: "0600"
+        restart: false
+      - path: /etc/systemd/system/system.slice.d/00-kubernetes.conf
+        template: "{{ workers_system_slice_template }}"
         restart: false
       - path: /etc/kubernetes/kubelet/config.yaml
         content: "{{ __workers_kubelet_settings | to_nice_yaml(indent=2) }}"

@@ -19,6 +19,7 @@ TOPOLOGY: dict[str, Any] = {
     "name": "production",
     "api": {"balanced": True, "virtual_address": ""},
     "network": NETWORK,
+    "scale": {"node_protection": True},
     **{name: {} for name in ("versions", "recorded_versions", "upgrade_versions")},
     "packages": [],
     "binaries": {},

@@ -1,0 +1,1 @@
+../../../../server/inventory/group_vars/all/server.yml

@@ -1,0 +1,62 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the defaults of kubelet that protect a host and its pods. Each gives way to a setting of the user."""
+
+# Defaults of Talos and kubeadm that are left out:
+#
+# Reserved ephemeral-storage  kubelet already evicts pods when a tenth of the disk is left.
+# protectKernelDefaults       kubelet would exit where it can repair a kernel setting. The role node sets the same values.
+# serializeImagePulls: false  Parallel pulls compete with etcd for the disk.
+# rotateCertificates          No master has the key of the CA. The playbooks and the agent of a pool renew certificates.
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import scalar
+
+GRACE_PERIODS = {"shutdownGracePeriod": "30s", "shutdownGracePeriodCriticalPods": "10s"}
+"""unattended-upgrades limits the delay of a shutdown to 30 s, and kubelet turns the feature off if it cannot get the whole period."""
+
+
+def build_settings(
+    reservation: Mapping[str, str], *, graceful_shutdown: bool, config: Mapping[str, Any], flags: Mapping[str, Any]
+) -> dict[str, Any]:
+    """Build the part of a KubeletConfiguration that the user's configuration is merged over."""
+    settings: dict[str, Any] = {}
+    # kubelet adds all reservations up, and does not start if they exceed the host.
+    reserved_by_user = find_reserved(config=config, flags=flags)
+    amounts = {resource: amount for resource, amount in reservation.items() if resource not in reserved_by_user}
+    if amounts:
+        settings[_choose_key(config=config, flags=flags)] = amounts
+    if graceful_shutdown and not _decides_shutdown(config=config, flags=flags):
+        settings.update(GRACE_PERIODS)
+    return settings
+
+
+def find_reserved(*, config: Mapping[str, Any], flags: Mapping[str, Any]) -> set[str]:
+    """The names of the resources that the user reserves."""
+    values = [config.get("kubeReserved"), config.get("systemReserved"), flags.get("kube-reserved"), flags.get("system-reserved")]
+    resources = set(re.findall(r"([\w-]+)=", scalar(values)))
+    if config.get("reservedSystemCPUs") or "reserved-cpus" in flags:
+        resources.add("cpu")
+    if config.get("reservedMemory") or "reserved-memory" in flags:
+        resources.add("memory")
+    return resources
+
+
+def _choose_key(*, config: Mapping[str, Any], flags: Mapping[str, Any]) -> str:
+    """The flag would replace all of kubeReserved. With a cgroup, its amounts could become the limits of the user's services."""
+    is_taken = flags.get("kube-reserved") or flags.get("kube-reserved-cgroup") or config.get("kubeReservedCgroup")
+    return "systemReserved" if is_taken else "kubeReserved"
+
+
+def _decides_shutdown(*, config: Mapping[str, Any], flags: Mapping[str, Any]) -> bool:
+    """kubelet refuses grace periods that contradict each other, or whose feature gate is off."""
+    if any(str(key).startswith("shutdownGracePeriod") for key in config):
+        return True
+    gates = scalar([config.get("featureGates"), flags.get("feature-gates")])
+    return re.search(r"\b(GracefulNodeShutdown|AllBeta)=[fF0]", gates) is not None

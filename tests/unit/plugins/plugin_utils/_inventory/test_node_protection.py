@@ -1,0 +1,37 @@
+"""The defaults that protect a host give way to the settings of the user."""
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _node_protection
+
+CPU = {"cpu": "60m"}
+MEMORY = {"memory": "512Mi"}
+
+
+@pytest.mark.parametrize(
+    ("config", "flags", "expected"),
+    [
+        ({}, {}, {"kubeReserved": CPU | MEMORY}),
+        ({"systemReserved": {"memory": "1Gi"}}, {}, {"kubeReserved": CPU}),
+        ({"reservedSystemCPUs": "0"}, {}, {"kubeReserved": MEMORY}),
+        ({}, {"reserved-cpus": 0, "reserved-memory": "0:memory=100Mi"}, {}),
+        ({}, {"system-reserved": "cpu=1, memory=1Gi"}, {}),
+        ({}, {"kube-reserved": {"cpu": 1}}, {"systemReserved": MEMORY}),
+    ],
+)
+def test_no_resource_is_reserved_twice(config, flags, expected):
+    assert _node_protection.build_settings(CPU | MEMORY, graceful_shutdown=False, config=config, flags=flags) == expected
+
+
+@pytest.mark.parametrize(
+    ("config", "flags", "has_default"),
+    [
+        ({"featureGates": {"GracefulNodeShutdown": True}}, {}, True),
+        ({"shutdownGracePeriod": "5s"}, {}, False),
+        ({"shutdownGracePeriodByPodPriority": [{"priority": 0, "shutdownGracePeriodSeconds": 9}]}, {}, False),
+        ({"featureGates": {"GracefulNodeShutdown": False}}, {}, False),
+        ({}, {"feature-gates": "Other=true,GracefulNodeShutdown=False"}, False),
+    ],
+)
+def test_grace_periods_never_contradict_those_of_the_user(config, flags, has_default):
+    assert bool(_node_protection.build_settings({}, graceful_shutdown=True, config=config, flags=flags)) is has_default
