@@ -44,7 +44,7 @@ class _Decision:
 
 def _noted(phase: str) -> set[str]:
     """The add-ons whose records change in a phase of this run."""
-    return {one.name for one in _journal.changes(phase=phase) if one.kind == _apply.KIND}
+    return {one.name for one in _journal.read_changes(phase=phase) if one.kind == _apply.KIND}
 
 
 def _parsed(texts: Mapping[str, str]) -> dict[str, _model.Record]:
@@ -59,7 +59,7 @@ class ActionModule(_base.Action):
     PLACE = _journal.CLUSTER
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        arguments, variables = _arguments.validated(self, ARGUMENT_SPEC), _wanted.Variables(self, task_vars)
+        arguments, variables = _arguments.validate(self, ARGUMENT_SPEC), _wanted.Variables(self, task_vars)
         wanted, cluster = variables.wanted(), _apply.Cluster(self, task_vars, variables)
         answer = next((one["addons"] for one in _observation.of_masters(task_vars) if "addons" in one), None)
         if arguments["state"] == "present" and self._has_to_ask(answer, task_vars):

@@ -32,7 +32,7 @@ class ActionModule(_host_action.HostAction):
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         result: dict[str, Any] = {"changed": False, "executions": 0, "plan": []}
         problems = _options.refusals(self._task.args, module="artifacts")
-        settings = _arguments.validated(self, ARGUMENT_SPEC)
+        settings = _arguments.validate(self, ARGUMENT_SPEC)
         try:
             # A refused task fetches nothing, and still reports its other problems.
             self._run({**settings, "state": "observed"} if problems else settings, task_vars, result)

@@ -24,16 +24,16 @@ class ActionModule(_base.Action):
     """Run the action that Ansible would run for the module."""
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        given = _arguments.validated(self, ARGUMENT_SPEC)
+        given = _arguments.validate(self, ARGUMENT_SPEC)
         module = f"ansible.builtin.{given['module']}"
         self.notes.task = dataclasses.replace(self.notes.task, module=given["module"])
         plugin = module if given["module"] in WITH_ACTION else "ansible.builtin.normal"
         action = _ansible.other_action(self, plugin, module=module, arguments=given["arguments"])
         for kind in (_executions.MODULE, _executions.COMMAND):
-            _host_action.count(self, kind=kind, name=module)
+            _host_action.count_execution(self, kind=kind, name=module)
         variables = _host_action.with_silent_discovery(task_vars, delegate=self._task.delegate_to)
         try:
-            result = _host_action.connected(self, lambda: action.run(task_vars=variables), variables=variables)
+            result = _host_action.run_on_connection(self, lambda: action.run(task_vars=variables), variables=variables)
         finally:
             action.cleanup()
         return _host_action.with_allowed_facts(result, facts=frozenset(), shared=bool(self._task.run_once))

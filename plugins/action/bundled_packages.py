@@ -48,7 +48,7 @@ class ActionModule(_host_action.HostAction):
     ERRORS = (ArtifactError,)
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        given = _arguments.validated(self, ARGUMENT_SPEC)
+        given = _arguments.validate(self, ARGUMENT_SPEC)
         bundle, names = Bundle(given["bundle"]), given["names"]
 
         def read(name: str) -> bytes:

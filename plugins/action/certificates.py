@@ -38,7 +38,7 @@ class ActionModule(_host_action.HostAction):
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         result: dict[str, Any] = {}
-        arguments = _arguments.validated(self, _certificate_plan.ARGUMENT_SPEC)
+        arguments = _arguments.validate(self, _certificate_plan.ARGUMENT_SPEC)
         self._executions = 0
         try:
             result.update(self._work(arguments, task_vars))

@@ -56,7 +56,7 @@ class ActionModule(_host_action.HostAction):
     ERRORS = (_local.LocalError,)
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        arguments = _arguments.validated(self, ARGUMENT_SPEC)
+        arguments = _arguments.validate(self, ARGUMENT_SPEC)
         take = self._read if self._task.check_mode else self._take
         verb = {"claimed": take, "held": self._check, "read": self._read, "released": self._release}[arguments["state"]]
         return {"changed": False, "enough": True, **verb(_folder.of_this_run(), arguments, task_vars)}
@@ -142,8 +142,8 @@ class ActionModule(_host_action.HostAction):
 
     def _ask(self, script: bytes, *, seconds: int = ANSWER_SECONDS) -> _claim.Answer:
         try:
-            with _host_action.at_most(seconds):
-                done = _host_action.connected(self, lambda: self._low_level_execute_command("sh", in_data=script), variables={})
+            with _host_action.limit_time(seconds):
+                done = _host_action.run_on_connection(self, lambda: self._low_level_execute_command("sh", in_data=script), variables={})
         except _host_action.NoAnswer:
             return _claim.Answer(cause=f"it has not answered within {seconds} s")
         except (AnsibleError, OSError) as error:

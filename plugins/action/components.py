@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups, _host_action, _journal, _means
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups, _host_action, _implied_changes, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _damage_plan
@@ -33,7 +33,7 @@ def _note(
         if action := _plan.RESTART if one.name in reasons else actions.get(one.name):
             # The host plans each component after it has changed the one before. Ending the pods has stopped some.
             writers = [other.name for other in components if any(file.path in one.watch for file in other.files)]
-            serves = [*((host, "component", name) for name in writers), *[(host, *_means.PODS)] * (action == _plan.START)]
+            serves = [*((host, "component", name) for name in writers), *[(host, *_implied_changes.PODS)] * (action == _plan.START)]
             notes.add(
                 kind="component",
                 name=one.name,

@@ -40,7 +40,7 @@ class ActionModule(_host_action.HostAction):
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         result: dict[str, Any] = {"changed": False}
-        arguments = _arguments.validated(self, ARGUMENT_SPEC)
+        arguments = _arguments.validate(self, ARGUMENT_SPEC)
         backups = _backups.Backups.of(arguments, task_vars)
         try:
             self._display.display("Reading the snapshot and the keys")

@@ -211,7 +211,7 @@ class _Release:
 
     def _note(self, action: str, head: str, changes: Sequence[tuple[str, Sequence[str]]], *, content: Any) -> None:
         notes, head = self._action.notes, one_line(head)
-        details = [head, *(what for what, _lines in changes)][: _base.MOST_DETAILS]
+        details = [head, *(what for what, _lines in changes)][: _base.MAX_DETAILS]
         notes.add(
             kind="release",
             name=self.chart.title,

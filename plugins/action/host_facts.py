@@ -63,7 +63,7 @@ class ActionModule(_host_action.HostAction):
             observation: Observation = report
             observation["run"] = _observation.run_of(task_vars)
             if purpose:
-                _new_hosts.observed(self.notes.task.host, is_empty=not observation.get("components"))
+                _new_hosts.record_observation(self.notes.task.host, is_empty=not observation.get("components"))
             observation["clock_skew"] = round(min(0.0, clock - sent_at) or max(0.0, clock - received_at), 3)
             result["warnings"] = [f"{task_vars['inventory_hostname']}: {warning}" for warning in _fitness.warnings(observation)]
             if join_groups:

@@ -34,7 +34,7 @@ class ActionModule(_reading.ReadingAction):
         return self.read({"private": True}, task_vars)
 
     def use(self, raw: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        arguments = _arguments.validated(self, ARGUMENT_SPEC)
+        arguments = _arguments.validate(self, ARGUMENT_SPEC)
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
         master = self._task.delegate_to or task_vars["inventory_hostname"]
         keys = _key_import.verified(raw, _reading.answer_of(task_vars["hostvars"], master) or {})

@@ -110,5 +110,5 @@ class ActionModule(_api.ApiAction):
         hidden = {"identity": identity, "documents": json.dumps(objects)}
         given = {key: value for key, value in self.public_arguments().items() if key not in SOURCES}
         timeout = float(arguments.get("wait_timeout", 300))
-        merge = _api.first_with_last_wait
+        merge = _api.merge_wait_status
         return self.poll({**given, **hidden}, task_vars=task_vars, timeout=timeout, merge=merge)

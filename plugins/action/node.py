@@ -11,7 +11,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan, _node_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _journal, _means
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _implied_changes, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
@@ -110,7 +110,7 @@ def _note(notes: _journal.Notes, arguments: Mapping[str, Any], *, reported: Iter
     # Machines come and go, so their names are no part of a plan.
     if (of_pools := [name for name in names if name not in host_of]) and topology and topology.get("pools"):
         name = subject if state == "present" else "nodes"
-        notes.add(kind="pools", name=name, action=action, details=of_pools, host=_journal.CLUSTER, serves=_means.of_pools(topology))
+        notes.add(kind="pools", name=name, action=action, details=of_pools, host=_journal.CLUSTER, serves=_implied_changes.find_served_by_pool_nodes(topology))
 
 
 def _observed(task_vars: Mapping[str, Any], arguments: Mapping[str, Any]) -> dict[str, Observation]:

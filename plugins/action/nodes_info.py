@@ -27,7 +27,7 @@ class ActionModule(_api.InfoAction):
         if boolean(self._task.args.get("required", True)):
             return super().perform(task_vars)
         try:
-            with _host_action.at_most(OPTIONAL_SECONDS):
+            with _host_action.limit_time(OPTIONAL_SECONDS):
                 result = super().perform(task_vars)
         except (AnsibleError, _host_action.NoAnswer) as error:
             result = {"msg": str(error) or "The master does not answer."}

@@ -35,7 +35,7 @@ class ActionModule(_host_action.HostAction):
     PLACE = _journal.CONTROL_NODE
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        given = _arguments.validated(self, ARGUMENT_SPEC)
+        given = _arguments.validate(self, ARGUMENT_SPEC)
         machine = str(self._task.delegate_to or task_vars["inventory_hostname"])
         names = given["names"] or _bundle_needs.system_packages(self._templar, task_vars)
         if not names:

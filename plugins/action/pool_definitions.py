@@ -38,7 +38,7 @@ class ActionModule(_base.Action):
     """Publish the pools, or delete former ones. The objects have secrets, so no result has them."""
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        arguments = _arguments.validated(self, ARGUMENT_SPEC)
+        arguments = _arguments.validate(self, ARGUMENT_SPEC)
         given = {name: arguments[name] for name in ("server", "pki_directory", "pki_passphrase")}
         revisions: dict[str, str] = {}
         if arguments["former"]:

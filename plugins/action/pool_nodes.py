@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _journal, _means
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _implied_changes, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
 
@@ -30,7 +30,7 @@ class ActionModule(_api.ApiAction):
         if result.get("changed"):
             action, serves = (
                 "reset" if arguments.get("state") == "absent" else "update",
-                _means.of_pools(_cluster_topology.find(task_vars)),
+                _implied_changes.find_served_by_pool_nodes(_cluster_topology.find(task_vars)),
             )
             self.notes.add(kind="pools", name="nodes", action=action, details=arguments["names"], host=_journal.CLUSTER, serves=serves)
         return result

@@ -100,7 +100,7 @@ class ActionModule(_base.LocalAction):
             raise _base.Refused(_verify.report(steps))
         # Something else may change objects and labels at any time, so this is no error.
         planned = {step.name for step in _steps.comparisons()}
-        if again := [change for change in _journal.changes(phase=_journal.VERIFY) if change.task.step not in planned]:
+        if again := [change for change in _journal.read_changes(phase=_journal.VERIFY) if change.task.step not in planned]:
             lines = _plan_file.by_hosts((change.host, _plan_file.words(vars(change))) for change in again)
             self._display.warning(f"{DIFFERS_AGAIN} {'; '.join(lines)}")
         return {"verified": list(plan.changes.verify), "left_out": sorted(set(run["absent"]))}

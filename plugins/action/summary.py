@@ -70,7 +70,7 @@ class ActionModule(_base.LocalAction):
         topology, is_check = _cluster_topology.find(task_vars), bool(task_vars["ansible_check_mode"])
         # A playbook that has observed no host has missed none.
         hosts = set(topology["in_use"] if topology and _new_hosts.are_known() else ())
-        changes, run = _journal.changes(phase=_journal.APPLY), _run_plan.view(task_vars)["run"]
+        changes, run = _journal.read_changes(phase=_journal.APPLY), _run_plan.view(task_vars)["run"]
         left_out = set(run["failed"])
         lost = hosts.intersection([*run["absent"], *_run_plan.lost(task_vars)]) - left_out
         if is_check:
@@ -79,7 +79,7 @@ class ActionModule(_base.LocalAction):
             has_started = any(change.name == "kube-apiserver" and change.action == "start" for change in changes)
             is_built = topology and has_started and _new_hosts.is_new_cluster(topology["masters"])
             then = [*(_after_build(changes, task_vars) if is_built else ()), *filter(None, arguments["next"])]
-        then += dict.fromkeys(_run_folder.entries(NOTED))
+        then += dict.fromkeys(_run_folder.read_entries(NOTED))
         if outdated := _outdated(topology, task_vars):
             inventory = _failure.inventory_options(task_vars.get("ansible_inventory_sources") or [])
             command = f"ansible-playbook {inventory} quorate.kubernetes.site {_outdated_pods.RENEWS}"

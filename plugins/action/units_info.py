@@ -21,7 +21,7 @@ class ActionModule(_host_action.HostAction):
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         try:
-            with _host_action.at_most(ANSWER_SECONDS):
+            with _host_action.limit_time(ANSWER_SECONDS):
                 answer = self._execute_module(task_vars=task_vars)
         except _host_action.NoAnswer:
             answer = {"failed": True, "msg": f"it has not answered within {ANSWER_SECONDS} s"}

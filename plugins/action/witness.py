@@ -51,7 +51,7 @@ class ActionModule(_host_action.HostAction):
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         result: dict[str, Any] = {"changed": False, "enough": True}
-        arguments, memory, claim = _arguments.validated(self, ARGUMENT_SPEC), _memory.read(), _folder.of_this_run().claim()
+        arguments, memory, claim = _arguments.validate(self, ARGUMENT_SPEC), _memory.read(), _folder.of_this_run().claim()
         if (arguments["provisional"] and memory.is_outdated) or (claim and memory.heard_for == claim.run and not arguments["again"]):
             return result
         host, hosts = arguments["host"], list(_run_plan.current().cluster.witnesses)
@@ -85,7 +85,7 @@ class ActionModule(_host_action.HostAction):
         all_nodes = arguments["all_nodes"] or (_awx.is_job(task_vars) and arguments["purpose"] not in ("report", "use"))
         host, question = arguments["host"], _testimony.question(topology, all_nodes=all_nodes)
         try:
-            with _host_action.at_most(ANSWER_SECONDS):
+            with _host_action.limit_time(ANSWER_SECONDS):
                 answer = self._execute_module(module_args={"question": question}, task_vars=task_vars)
         except _host_action.NoAnswer:
             answer = {"failed": True, "msg": f"it has not answered within {ANSWER_SECONDS} s"}

@@ -104,7 +104,7 @@ class CallbackModule(CallbackBase):
         host = str(task.delegate_to or _ansible.host_of(result))
         if host != "localhost" and str(task.connection).rpartition(".")[2] != "local":
             for kind in (MODULE, COMMAND):
-                _executions.note(host=host, kind=kind, name=name)
+                _executions.record(host=host, kind=kind, name=name)
 
     v2_runner_item_on_ok = v2_runner_item_on_failed = v2_runner_retry = _count
 

@@ -137,7 +137,7 @@ class CallbackModule(CallbackBase):
         if not failures:
             self._display.display(f"The run took {_run_report.duration(seconds)}.")
             return
-        changes = [] if self._has_summary else _journal.changes(phase=_journal.APPLY)
+        changes = [] if self._has_summary else _journal.read_changes(phase=_journal.APPLY)
         lines = _run_report.summary(
             _summary.change_lines(_summary.Run(changes, new=set(filter(_new_hosts.is_new, {change.host for change in changes})))),
             failures,

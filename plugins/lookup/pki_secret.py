@@ -82,7 +82,7 @@ class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[Any]:
         self.set_options(var_options=variables, direct=kwargs)
         store = _authority.AuthorityStore(self.get_option("pki_directory"), self.get_option("passphrase"))
-        check_mode = bool((variables or {}).get("ansible_check_mode")) or _journal.phase_of(variables or {}) != _journal.APPLY
+        check_mode = bool((variables or {}).get("ansible_check_mode")) or _journal.get_phase(variables or {}) != _journal.APPLY
         return [self._secret(store, term, check_mode=check_mode) for term in terms]
 
     def _secret(self, store: _authority.AuthorityStore, term: str, *, check_mode: bool) -> Any:

@@ -80,7 +80,7 @@ def _turns(stage: str, variables: Mapping[str, Any], *, plan: _steps.Plan, want:
     if stage != _steps.VERIFY_STEPS:
         return _steps.turns(stage, plan)
     host = str(variables["inventory_hostname"]) if want == "own" else None
-    turns = _steps.turns(stage, plan, changed=() if plan["run"]["is_check"] else _journal.changed_steps(host))
+    turns = _steps.turns(stage, plan, changed=() if plan["run"]["is_check"] else _journal.read_changed_steps(host))
     if host and _host_plans.is_unchanged(variables, survey=plan["survey"]["number"], phase=_journal.VERIFY):
         return [turn for turn in turns if not turn.step.plans]
     return turns

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import itertools
 import math
 import time
 from collections.abc import Callable, Iterator, Mapping
@@ -29,32 +30,43 @@ IDENTITY_MINUTES = 30
 """Validity of a client certificate, in addition to the time that the task may wait."""
 
 PART_SECONDS = (10.0, 20.0, 40.0, 60.0)
-"""A long wait is split into several remote executions, so that progress can be printed. These are their seconds; the last value is repeated."""
+"""A long wait is split into several remote executions, so that progress can be printed.
+
+These are their seconds; the last value is repeated.
+"""
+
+MAX_SHOWN_CAUSES = 5
 
 Result = dict[str, Any]
 
 
-def wait_parts(total: float) -> Iterator[tuple[float, bool]]:
-    """Split a wait into parts. Each part has its seconds, and whether it is the last one. A short rest is added to the part before it."""
-    done = 0.0
-    index = 0
-    while True:
-        part = PART_SECONDS[min(index, len(PART_SECONDS) - 1)]
-        last = done + part * 1.5 >= total
-        yield (total - done if last else part), last
-        if last:
+def split_wait(total: float) -> Iterator[tuple[float, bool]]:
+    """Split a wait into parts, and yield the seconds of each part and whether it is the last one.
+
+    A short remainder is added to the part before it.
+    """
+    elapsed = 0.0
+    for seconds in itertools.chain(PART_SECONDS, itertools.repeat(PART_SECONDS[-1])):
+        if elapsed + seconds * 1.5 >= total:
+            yield total - elapsed, True
             return
-        done += part
-        index += 1
+        yield seconds, False
+        elapsed += seconds
 
 
-def identity_problem(host: str, topology: Topology | None) -> str:
-    """Why a host must not get a client certificate. Empty if it may. A compromised worker could use it to change other nodes."""
-    known = {**(topology.get("leaving") or {}), **(topology.get("hosts") or {})} if topology else {}
-    if host not in known or "master" in known[host]["kinds"]:
+def find_identity_problem(host: str, topology: Topology | None) -> str:
+    """Return why a host must not get a client certificate, or an empty string if it may.
+
+    A compromised worker could use the certificate to change other nodes.
+    """
+    if not topology:
+        return ""
+    known_hosts = {**(topology.get("leaving") or {}), **(topology.get("hosts") or {})}
+    if host not in known_hosts or "master" in known_hosts[host]["kinds"]:
         return ""
     return (
-        f"Nothing was sent to {host}: it is not a master, and the client certificate of this task may change other nodes. Run the task on a master: "
+        f"Nothing was sent to {host}: it is not a master, and the client certificate of this task may change other "
+        "nodes. Run the task on a master: "
         'delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(groups) }}"'
     )
 
@@ -70,42 +82,55 @@ class ApiAction(_host_action.HostAction):
     PLACE = _journal.CLUSTER
 
     def _execute_module(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
-        """Run a module. If the delegated master is lost, fail with its name. Ansible would report the task's own host as unreachable."""
+        """Run a module.
+
+        If the delegated master is lost, fail with its name. Ansible would report the task's own host as unreachable.
+        """
         try:
             return super()._execute_module(*args, **kwargs)
         except AnsibleConnectionFailure as error:
             if not self._task.delegate_to:
                 raise
             raise AnsibleActionFail(
-                f"{self._task.delegate_to}, the master from which this run changes nodes, does not answer: {error}. Run again to use another master."
+                f"{self._task.delegate_to}, the master from which this run changes nodes, does not answer: {error}. "
+                "Run again to use another master."
             ) from error
 
     def identity(self, task_vars: Mapping[str, Any]) -> dict[str, str]:
-        """The client certificate for the module."""
+        """Issue the short-lived client certificate for the module, unless the task brings its own."""
         host = str(self._task.delegate_to or task_vars.get("inventory_hostname", ""))
-        if reason := identity_problem(host, _cluster_topology.find(task_vars)):
+        if reason := find_identity_problem(host, _cluster_topology.find(task_vars)):
             raise AnsibleActionFail(reason)
         if self._task.args.get("identity"):
             return dict(self._task.args["identity"])
         minutes = IDENTITY_MINUTES + math.ceil(float(self._task.args.get("wait_timeout") or 0) / 60)
-        pair = self.store(task_vars).issue(authority="kubernetes", common_name=INSTALLER, organizations=[self.GROUP], minutes=minutes)
+        pair = self.store(task_vars).issue(
+            authority="kubernetes", common_name=INSTALLER, organizations=[self.GROUP], minutes=minutes
+        )
         return dataclasses.asdict(pair)
 
     def store(self, task_vars: Mapping[str, Any]) -> _authority.AuthorityStore:
-        """The authorities of the cluster."""
+        """Open the pki directory, which holds the CAs of the cluster."""
         directory = self._setting("pki_directory", task_vars)
         if not directory:
             raise AnsibleActionFail(
-                "The directory of the authorities is not set. Set pki_directory as a variable or as an option of the task."
+                "The directory of the authorities is not set. "
+                "Set pki_directory as a variable or as an option of the task."
             )
         return _authority.AuthorityStore(directory, self._setting("pki_passphrase", task_vars))
 
     def public_arguments(self) -> dict[str, Any]:
-        """The arguments of the task, without those that only the control node needs."""
-        return {key: value for key, value in self._task.args.items() if key not in ("pki_directory", "pki_passphrase")}
+        """Return the arguments of the task, without those that must stay on the control node."""
+        private_names = ("pki_directory", "pki_passphrase")
+        return {name: value for name, value in self._task.args.items() if name not in private_names}
 
     def poll(
-        self, arguments: Mapping[str, Any], *, task_vars: dict[str, Any], timeout: float, merge: Callable[[Result, Result], Result]
+        self,
+        arguments: Mapping[str, Any],
+        *,
+        task_vars: dict[str, Any],
+        timeout: float,
+        merge: Callable[[Result, Result], Result],
     ) -> Result:
         """Run the module repeatedly until it waits for nothing, and print what it waits for.
 
@@ -115,28 +140,31 @@ class ApiAction(_host_action.HostAction):
             timeout: total time to wait in seconds.
             merge: merges the result so far with the next one.
         """
+        short_name = self._task.action.rsplit(".", 1)[-1]
+        module = f"quorate.kubernetes.{short_name}"
         result: Result = {}
-        began = time.monotonic()
-        for executions, (seconds, last) in enumerate(wait_parts(timeout), 1):
-            given = {**arguments, "wait_part": {"seconds": seconds, "last": last}}
-            name = f"quorate.kubernetes.{self._task.action.rsplit('.', 1)[-1]}"
+        start_time = time.monotonic()
+        for executions, (seconds, is_last) in enumerate(split_wait(timeout), 1):
             if executions > 1:
-                _host_action.count(self, kind=_executions.REPEAT, name=name)
-            part = self._execute_module(module_name=name, module_args=given, task_vars=task_vars)
-            result = {**(merge(result, part) if result else part), "executions": executions}
-            if part.get("failed") or part.get("unreachable") or not part.get("waiting"):
+                _host_action.count_execution(self, kind=_executions.REPEAT, name=module)
+            module_args = {**arguments, "wait_part": {"seconds": seconds, "last": is_last}}
+            latest = self._execute_module(module_name=module, module_args=module_args, task_vars=task_vars)
+            merged = merge(result, latest) if result else latest
+            result = {**merged, "executions": executions}
+            if latest.get("failed") or latest.get("unreachable") or not latest.get("waiting"):
                 break
-            self._show_waiting(part["waiting"], task_vars, seconds=time.monotonic() - began)
+            self._show_waiting(latest["waiting"], task_vars, seconds=time.monotonic() - start_time)
         return result
 
     def _show_waiting(self, waiting: list[str], task_vars: Mapping[str, Any], *, seconds: float) -> None:
         host = task_vars.get("inventory_hostname", "")
-        for cause in waiting[:5]:
+        for cause in waiting[:MAX_SHOWN_CAUSES]:
             self._display.display(f"{host}: waiting for {seconds:.0f} s: {cause}")
-        if len(waiting) > 5:
-            self._display.display(f"{host}: and {len(waiting) - 5} more")
+        if len(waiting) > MAX_SHOWN_CAUSES:
+            self._display.display(f"{host}: and {len(waiting) - MAX_SHOWN_CAUSES} more")
 
     def _setting(self, name: str, task_vars: Mapping[str, Any]) -> str:
+        """Return an option of the task, or else the variable with the same name."""
         value = self._task.args.get(name)
         if value is None:
             value = self._templar.template(task_vars.get(name))
@@ -151,13 +179,14 @@ class InfoAction(ApiAction):
             arguments = self.arguments(task_vars)
         except _authority.AuthorityError as error:
             return {"failed": True, "msg": str(error), "executions": 0}
-        return self.poll(arguments, task_vars=task_vars, timeout=0, merge=first_with_last_wait)
+        return self.poll(arguments, task_vars=task_vars, timeout=0, merge=merge_wait_status)
 
     def arguments(self, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """The arguments of the module on the host."""
+        """Build the arguments that the module gets on the host."""
         return {**self.public_arguments(), "identity": self.identity(task_vars)}
 
 
-def first_with_last_wait(before: Result, now: Result) -> Result:
-    """Keep the result of the first execution, with the failure and the waiting list of the last one."""
-    return {**before, **{key: now[key] for key in ("failed", "unreachable", "msg", "waiting") if key in now}}
+def merge_wait_status(first: Result, latest: Result) -> Result:
+    """Keep the result of the first execution, with the failure and the waiting list of the latest one."""
+    status: Result = {key: latest[key] for key in ("failed", "unreachable", "msg", "waiting") if key in latest}
+    return {**first, **status}

@@ -13,8 +13,8 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _plain
 
 
-def validated(action: ActionBase, specification: Mapping[str, Any]) -> dict[str, Any]:
-    """The arguments of the task with their defaults. A wrong argument ends the task."""
+def validate(action: ActionBase, specification: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the arguments of the task with their defaults. An invalid argument fails the task."""
     # Ansible copies them to validate them. With its own type of strings, that takes a sixth of the time of some tasks.
     action._task.args = _plain.plain(action._task.args)
     _validation, arguments = action.validate_argument_spec(specification)

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the base classes of all action plugins. Each change passes them on its way into the journal."""
+"""Private to quorate.kubernetes: the base classes of all action plugins.
+
+Each change passes them on its way into the journal.
+"""
 
 from __future__ import annotations
 
@@ -13,10 +16,16 @@ from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _journal, _means, _new_hosts, _short_diff
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
+    _arguments,
+    _implied_changes,
+    _journal,
+    _new_hosts,
+    _short_diff,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 
-MOST_DETAILS = 100
+MAX_DETAILS = 100
 """A host may return a plan of any length."""
 
 
@@ -25,7 +34,9 @@ class Refused(Exception):
 
 
 class Action(ActionBase):
-    """Notes what a task changes. An action describes its changes with C(self.notes.add), in check mode and in a real run alike.
+    """Notes what a task changes.
+
+    An action describes its changes with C(self.notes.add), in check mode and in a real run alike.
 
     Attributes:
         ERRORS: exceptions whose message is that of the failed task, besides L(Refused).
@@ -38,47 +49,57 @@ class Action(ActionBase):
     notes: _journal.Notes
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        """The result of the task."""
+        """Do the work of the task, and return its result. Subclasses implement this instead of C(run)."""
         raise NotImplementedError
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        # The process of a task is a fork. A full collection of garbage would copy the memory that it shares with Ansible.
+        """Call L(perform), turn expected errors into a failed task, and write the changes to the journal."""
+        # The process of a task is a fork. A full garbage collection would copy the memory that it shares with Ansible.
         gc.freeze()
         task_vars = task_vars or {}
-        if (phase := _journal.phase_of(task_vars)) != _journal.APPLY:
+        phase = _journal.get_phase(task_vars)
+        if phase != _journal.APPLY:
             # These phases hide changes from the output, so they must not be able to make one.
-            self._task.check_mode, self._task.diff = True, False
+            self._task.check_mode = True
+            self._task.diff = False
         result: dict[str, Any] = super().run(tmp, task_vars)
-        self.notes = _journal.Notes(self._journal_task(phase, task_vars), run=_observation.run_of(task_vars))
-        errors: tuple[type[Exception], ...] = (Refused, *self.ERRORS)
+        self.notes = _journal.Notes(self._describe_task(phase, task_vars), run=_observation.run_of(task_vars))
+
+        expected_errors: tuple[type[Exception], ...] = (Refused, *self.ERRORS)
         try:
             result.update(self.perform(task_vars))
-        except errors as error:
+        except expected_errors as error:
             result.update(failed=True, msg=str(error))
         except AnsibleActionFail:
-            self._note({"failed": True}, task_vars)
+            self._write_journal({"failed": True}, task_vars)
             raise
-        self._note(result, task_vars)
+        self._write_journal(result, task_vars)
+
         if self.notes.only_compares:
             # A run that refuses its plan must not report changes that it has not made.
-            return {**{key: value for key, value in result.items() if key != "diff"}, "changed": False}
-        if self._task.diff and result.get("diff") and self._shortens(task_vars):
-            result["diff"] = _short_diff.shortened(result["diff"], self.notes, _cluster_topology.of(task_vars))
+            result.pop("diff", None)
+            result["changed"] = False
+        elif self._task.diff and result.get("diff") and self._should_shorten_diff(task_vars):
+            result["diff"] = _short_diff.shorten(result["diff"], self.notes, _cluster_topology.of(task_vars))
         return result
 
     def perform_other(self, module: str, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        """The result of another action of the collection, as a part of this task."""
+        """Run another action of the collection as a part of this task, and return its result."""
         other: Action = _ansible.other_action(self, module, module=module, arguments=arguments)
         other.notes = self.notes
         return other.perform(task_vars)
 
-    def _shortens(self, task_vars: Mapping[str, Any]) -> bool:
-        """Not with -v, and not for tasks of users, who may read the diff."""
-        is_own = task_vars.get("ansible_collection_name") == "quorate.kubernetes" and not self.notes.task.is_hook
-        return is_own and bool(_cluster_topology.find(task_vars)) and _new_hosts.are_known() and not self._display.verbosity
+    def _should_shorten_diff(self, task_vars: Mapping[str, Any]) -> bool:
+        """Diffs stay complete with -v, and in the tasks of users, who may read them from the result."""
+        if task_vars.get("ansible_collection_name") != "quorate.kubernetes" or self.notes.task.is_hook:
+            return False
+        if not _cluster_topology.find(task_vars) or not _new_hosts.are_known():
+            return False
+        return not self._display.verbosity
 
-    def _journal_task(self, phase: str, task_vars: Mapping[str, Any]) -> _journal.Task:
-        module, step = str(self._task.action).rpartition(".")[2], task_vars.get("__cluster_step")
+    def _describe_task(self, phase: str, task_vars: Mapping[str, Any]) -> _journal.Task:
+        module = str(self._task.action).rpartition(".")[2]
+        step = task_vars.get("__cluster_step")
         return _journal.Task(
             host=str(task_vars.get("inventory_hostname", "")),
             module=module,
@@ -90,25 +111,36 @@ class Action(ActionBase):
             is_hook="__cluster_hook" in task_vars,
         )
 
-    def _note(self, result: Mapping[str, Any], task_vars: Mapping[str, Any]) -> None:
-        notes, has_failed = self.notes, bool(result.get("failed"))
-        reports_none = _ansible.never_changes(self._task)
-        # Such a task asks what a module would do. That is not what the run would do.
-        if notes.task.is_check and not notes.only_compares and (reports_none or not task_vars.get("ansible_check_mode")):
+    def _write_journal(self, result: Mapping[str, Any], task_vars: Mapping[str, Any]) -> None:
+        notes = self.notes
+        has_failed = bool(result.get("failed"))
+        has_changed = bool(result.get("changed"))
+        never_changes = _ansible.never_changes(self._task)
+        is_check_in_real_stage = notes.task.is_check and not notes.only_compares
+        if is_check_in_real_stage and (never_changes or not task_vars.get("ansible_check_mode")):
+            # Such a task asks what a module would do. That is not what the run would do.
             return
-        if result.get("changed") and not (notes.changes or has_failed or reports_none):
-            plan = result.get("plan")
-            notes.add(
-                kind=_journal.TASK,
-                name=notes.task.name,
-                action=notes.task.module,
-                content=self._task.args,
-                details=plan[:MOST_DETAILS] if isinstance(plan, list) else (),
-                host=_journal.CLUSTER if self.PLACE is None and self._task.run_once else self.PLACE,
-                serves=_means.served(notes.task.module, self._task.args, host=notes.task.host),
-            )
+        if has_changed and not (notes.changes or has_failed or never_changes):
+            self._add_undescribed_change(result)
         if notes.changes or has_failed or notes.is_saved:
-            notes.save(has_changed=notes.task.has_changed or bool(result.get("changed")), has_failed=has_failed)
+            notes.save(has_changed=notes.task.has_changed or has_changed, has_failed=has_failed)
+
+    def _add_undescribed_change(self, result: Mapping[str, Any]) -> None:
+        """Note the task itself as the change, because its action has not said what it changes."""
+        task = self.notes.task
+        plan = result.get("plan")
+        host = self.PLACE
+        if host is None and self._task.run_once:
+            host = _journal.CLUSTER
+        self.notes.add(
+            kind=_journal.TASK,
+            name=task.name,
+            action=task.module,
+            content=self._task.args,
+            details=plan[:MAX_DETAILS] if isinstance(plan, list) else (),
+            host=host,
+            serves=_implied_changes.find_served_by_module(task.module, self._task.args, host=task.host),
+        )
 
 
 class LocalAction(Action):
@@ -120,8 +152,9 @@ class LocalAction(Action):
     _requires_connection = False
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        """The return values of the module. Raises L(Refused) if the run must stop."""
+        """Compute the return values of the module from its validated arguments. Raise L(Refused) to stop the run."""
         raise NotImplementedError
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        return {"changed": False, **self.work(_arguments.validated(self, self.ARGUMENT_SPEC), task_vars)}
+        arguments = _arguments.validate(self, self.ARGUMENT_SPEC)
+        return {"changed": False, **self.work(arguments, task_vars)}

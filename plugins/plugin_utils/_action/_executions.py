@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the file in which the processes of a run record remote executions for the callback count_executions."""
+"""Private to quorate.kubernetes: records the remote executions of a run for the callback count_executions."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def begin() -> None:
     _run_folder.path(_FILE).touch()
 
 
-def note(*, host: str, kind: str, name: str) -> None:
+def record(*, host: str, kind: str, name: str) -> None:
     """Record one execution, if the callback is enabled."""
     if _run_folder.path(_FILE).exists():
         _run_folder.append(_FILE, [[host, kind, name]])
@@ -28,6 +28,6 @@ def note(*, host: str, kind: str, name: str) -> None:
 
 def end() -> list[list[str]]:
     """Return all recorded executions, and delete the file."""
-    executions = list(_run_folder.entries(_FILE))
+    executions = list(_run_folder.read_entries(_FILE))
     _run_folder.path(_FILE).unlink()
     return executions

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: adds hosts to groups, for the modules that offer this to playbooks of users.
 
-The playbooks of the collection do not use it. They take their hosts from the plan of the run, because Ansible has no stable way for a module to add a group.
+The playbooks of the collection do not use it. They take their hosts from the plan of the run, because Ansible has no
+stable way for a module to add a group.
 """
 
 from __future__ import annotations
@@ -21,6 +22,12 @@ REBOOT_INTERRUPTED = "reboot_interrupted"
 
 
 def add_to_groups(action: ActionBase, task_vars: Mapping[str, Any], groups: Iterable[str]) -> dict[str, Any]:
-    """Add the host of a task to groups for later plays. Returns what the result of the task needs for it. Empty names are ignored."""
+    """Add the host of a task to groups for later plays. Empty names are ignored.
+
+    The caller has to merge the returned keys into the result of the task.
+    """
     names = [name for name in groups if name]
-    return _ansible.add_to_groups(action, str(task_vars["inventory_hostname"]), groups=names, variables={}) if names else {}
+    if not names:
+        return {}
+    host = str(task_vars["inventory_hostname"])
+    return _ansible.add_to_groups(action, host, groups=names, variables={})

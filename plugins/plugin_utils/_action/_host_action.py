@@ -20,10 +20,16 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed impor
 INTERPRETER = "ansible_python_interpreter"
 
 FAIL_ON_LOST_CONNECTION = "__fail_on_lost_connection"
-"""A variable that turns a lost connection into a failed task. A block sets it if its rescue section has to run then, which Ansible would skip."""
+"""A variable that turns a lost connection into a failed task.
+
+A block sets it if its rescue section has to run then, which Ansible would skip.
+"""
 
 KEEPALIVES = "-o ServerAliveInterval=10 -o ServerAliveCountMax=3"
-"""Without them, a task on a host that loses its power hangs for hours. Its run would hold the lock that the playbook heal needs."""
+"""Without them, a task on a host that loses its power hangs for hours.
+
+Its run would hold the lock that the playbook heal needs.
+"""
 
 
 class HostAction(_base.Action):
@@ -38,7 +44,10 @@ class HostAction(_base.Action):
     _requires_connection = True
 
     def remote_path(self, *names: str) -> str:
-        """The temporary directory of this task on the host, or a path in it. Ansible removes the directory when the task ends."""
+        """Return the temporary directory of this task on the host, or a path in it.
+
+        Ansible removes the directory when the task ends.
+        """
         shell = self._connection._shell
         if not shell.tmpdir:
             self._make_tmp_path()
@@ -52,24 +61,25 @@ class HostAction(_base.Action):
     def _execute_module(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
         """Run a module on the host. All remote executions of the collection's action plugins use this method."""
         self._use_pipelining()
-        variables = kwargs["task_vars"] = with_silent_discovery(kwargs.get("task_vars") or {}, delegate=self._task.delegate_to)
-        module = kwargs.get("module_name") or (args[0] if args else self._task.action)
-        count(self, kind=_executions.MODULE, name=module)
+        variables = with_silent_discovery(kwargs.get("task_vars") or {}, delegate=self._task.delegate_to)
+        kwargs["task_vars"] = variables
+        module = kwargs.get("module_name")
+        if not module:
+            module = args[0] if args else self._task.action
+        count_execution(self, kind=_executions.MODULE, name=module)
         execute = super()._execute_module
-        result = connected(self, lambda: execute(*args, **kwargs), variables=variables)
+        result = run_on_connection(self, lambda: execute(*args, **kwargs), variables=variables)
         result = with_allowed_facts(result, facts=self.FACTS, shared=bool(self._task.run_once))
         if result.get("changed") and not self._task.check_mode:
             # At once, because the run may be interrupted before the task ends.
             self.notes.save(has_changed=True)
         if problem := _observation.problem(result):
-            return {
-                "failed": True,
-                "msg": f"This host returned invalid data ({problem}). The data is ignored. The host may be compromised.",
-            }
+            message = f"This host returned invalid data ({problem}). The data is ignored. The host may be compromised."
+            return {"failed": True, "msg": message}
         return result
 
     def _low_level_execute_command(self, *args: Any, **kwargs: Any) -> Any:
-        count(self, kind=_executions.COMMAND, name=self._task.action)
+        count_execution(self, kind=_executions.COMMAND, name=self._task.action)
         return super()._low_level_execute_command(*args, **kwargs)
 
     def _use_pipelining(self) -> None:
@@ -78,41 +88,52 @@ class HostAction(_base.Action):
             return
         with contextlib.suppress(AnsibleError):  # the connection may not have this option
             self._connection.set_option("pipelining", True)
-        if not _ansible.pipelines(self):
-            raise AnsibleActionFail(
-                f"Nothing was sent to this host: the arguments of {self._task.action} hold secrets, and Ansible would write them to a file there. "
-                f"Unset ANSIBLE_KEEP_REMOTE_FILES, and use a connection and a become method that can pipeline, such as ssh with sudo (now: "
-                f"{self._connection.transport}{' with ' + self._connection.become.name if self._connection.become else ''})."
-            )
+        if _ansible.pipelines(self):
+            return
+        connection = self._connection.transport
+        if self._connection.become:
+            connection = f"{connection} with {self._connection.become.name}"
+        raise AnsibleActionFail(
+            f"Nothing was sent to this host: the arguments of {self._task.action} hold secrets, and Ansible would "
+            "write them to a file there. Unset ANSIBLE_KEEP_REMOTE_FILES, and use a connection and a become method "
+            f"that can pipeline, such as ssh with sudo (now: {connection})."
+        )
 
 
 class NoAnswer(BaseException):
-    """A host keeps the connection open, but does not answer. It is no Exception, because connections retry after those."""
+    """A host keeps the connection open, but does not answer.
+
+    It is no Exception, because connections retry after those.
+    """
 
 
 @contextlib.contextmanager
-def at_most(seconds: int) -> Iterator[None]:
+def limit_time(seconds: int) -> Iterator[None]:
     """Raise L(NoAnswer) in a block that takes longer."""
 
     def interrupt(*_signal: object) -> None:
         raise NoAnswer
 
     # The keyword timeout of a task uses this signal too.
-    handler, left = signal.signal(signal.SIGALRM, interrupt), signal.alarm(seconds)
+    previous_handler = signal.signal(signal.SIGALRM, interrupt)
+    previous_seconds = signal.alarm(seconds)
     try:
         yield
     finally:
-        signal.alarm(left)
-        signal.signal(signal.SIGALRM, handler)
+        signal.alarm(previous_seconds)
+        signal.signal(signal.SIGALRM, previous_handler)
 
 
-def connected(action: ActionBase, work: Callable[[], dict[str, Any]], *, variables: Mapping[str, Any]) -> dict[str, Any]:
-    """The result of some work on the connection of an action, which ends within half a minute if the host dies."""
+def run_on_connection(
+    action: ActionBase, work: Callable[[], dict[str, Any]], *, variables: Mapping[str, Any]
+) -> dict[str, Any]:
+    """Call a function that uses the connection of an action, so that it ends within half a minute if the host dies."""
     if action._connection.transport == "ssh":
-        given = action._connection.get_option("ssh_extra_args") or ""
-        if KEEPALIVES not in given:
-            # Last, because ssh takes the first value of an option. So the settings of the inventory and of ansible.cfg win.
-            action._connection.set_option("ssh_extra_args", f"{given} {KEEPALIVES}")
+        extra_args = action._connection.get_option("ssh_extra_args") or ""
+        if KEEPALIVES not in extra_args:
+            # Last, because ssh takes the first value of an option. So the settings of the inventory and of ansible.cfg
+            # win.
+            action._connection.set_option("ssh_extra_args", f"{extra_args} {KEEPALIVES}")
     try:
         return work()
     except AnsibleConnectionFailure as error:
@@ -121,36 +142,44 @@ def connected(action: ActionBase, work: Callable[[], dict[str, Any]], *, variabl
         return {"failed": True, "msg": f"The connection to this host was lost: {error}"}
 
 
-def count(action: ActionBase, *, kind: str, name: str) -> None:
+def count_execution(action: ActionBase, *, kind: str, name: str) -> None:
     """Record a remote execution for the callback count_executions."""
     if action._connection.transport != "local":
         host = action._task.delegate_to or action._templar.available_variables["inventory_hostname"]
-        _executions.note(host=str(host), kind=kind, name=str(name))
+        _executions.record(host=str(host), kind=kind, name=str(name))
 
 
 def with_silent_discovery(variables: dict[str, Any], *, delegate: str | None = None) -> dict[str, Any]:
-    """The variables of a task, with which Ansible finds Python without a warning. The modules need only the standard library, so any Python will do.
+    """Return the variables of a task, set so that Ansible finds Python without a warning.
+
+    The modules need only the standard library, so any Python will do.
 
     An interpreter that the inventory or ansible.cfg names is kept.
     """
     delegated = variables.get("ansible_delegated_vars") or {}
     if delegate and delegate in delegated:
-        return {**variables, "ansible_delegated_vars": {**delegated, delegate: with_silent_discovery(delegated[delegate])}}
+        delegate_variables = with_silent_discovery(delegated[delegate])
+        return {**variables, "ansible_delegated_vars": {**delegated, delegate: delegate_variables}}
     if INTERPRETER in variables or _ansible.setting("INTERPRETER_PYTHON") != "auto":
         return variables
     return {**variables, INTERPRETER: "auto_silent"}
 
 
 def with_allowed_facts(result: dict[str, Any], *, facts: frozenset[str], shared: bool = False) -> dict[str, Any]:
-    """The result of a module without facts that the host may not set.
+    """Return the result of a module without the facts that the host may not set.
 
     Args:
         result: what the module returned. Ansible itself adds the interpreter that it has discovered.
         facts: names of the facts to keep.
-        shared: whether all hosts of the play get the facts, as with C(run_once). One host must not choose the interpreter of the others.
+        shared: whether all hosts of the play get the facts, as with C(run_once). One host must not choose the
+            interpreter of the others.
     """
-    returned = result.get("ansible_facts")
-    allowed = facts if shared else facts | {"discovered_interpreter_python"}
-    kept = {name: value for name, value in returned.items() if name in allowed} if isinstance(returned, Mapping) else {}
-    rest = {key: value for key, value in result.items() if key != "ansible_facts"}
-    return {**rest, "ansible_facts": kept} if kept else rest
+    filtered = dict(result)
+    returned_facts = filtered.pop("ansible_facts", None)
+    if not isinstance(returned_facts, Mapping):
+        return filtered
+    allowed_names = facts if shared else facts | {"discovered_interpreter_python"}
+    allowed_facts = {name: value for name, value in returned_facts.items() if name in allowed_names}
+    if allowed_facts:
+        filtered["ansible_facts"] = allowed_facts
+    return filtered

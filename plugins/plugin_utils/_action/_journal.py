@@ -3,13 +3,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the journal of what the tasks of a run change, or would change.
 
-The base class of all actions writes it. The plan file, the last check of a run, the history and the summary read it, and have no list of their own.
+The base class of all actions writes it. The plan file, the last check of a run, the history and the summary read it,
+and have no list of their own.
 """
 
 from __future__ import annotations
 
 import dataclasses
 import hashlib
+import itertools
 import json
 import uuid
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -19,13 +21,15 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 
-PREVIEW, APPLY, VERIFY = "preview", "apply", "verify"
-"""The phases. In the first and the last one, tasks only compare."""
+# The phases of a run. In the first and the last one, tasks only compare.
+PREVIEW = "preview"
+APPLY = "apply"
+VERIFY = "verify"
 
 CLUSTER = ""
 """In place of the host, for a change that belongs to the whole cluster."""
 CONTROL_NODE = "(control node)"
-"""In place of the host, for files of the control node, the remote, and backups. They are no drift."""
+"""In place of the host, for files of the control node, the backup storage, and backups. They are no drift."""
 
 TASK = "task"
 """The kind of a change that its action has not described. Its name is that of the task."""
@@ -100,10 +104,12 @@ class Change:
 
 
 class Notes:
-    """What one task tells the journal. C(run) is the token of the run."""
+    """Collects the changes of one task, and writes them to the journal. C(run) is the token of the run."""
 
     def __init__(self, task: Task, *, run: str = "") -> None:
-        self.task, self._run, self._id = task, run, uuid.uuid4().hex
+        self.task = task
+        self._run = run
+        self._id = uuid.uuid4().hex
         self.changes: list[Change] = []
         self.is_saved = False
 
@@ -124,59 +130,100 @@ class Notes:
         downtime: Sequence[float] = (),
         serves: Iterable[Key] = (),
     ) -> None:
-        """Note a change of the host of the task, or of another one. C(content) is all that decides the result of the change."""
-        digested = digest(plain(content), run=self._run) if self.task.phase == PREVIEW else ""
-        place = self.task.host if host is None else host
-        self.changes.append(Change(place, kind, name, action, digested, [*map(str, details)], reason, downtime, [*serves]))
+        """Note a change of the host of the task, or of another one.
+
+        C(content) is all that decides the result of the change.
+        """
+        content_digest = digest(plain(content), run=self._run) if self.task.phase == PREVIEW else ""
+        change = Change(
+            host=self.task.host if host is None else host,
+            kind=kind,
+            name=name,
+            action=action,
+            content=content_digest,
+            details=[str(line) for line in details],
+            reason=reason,
+            downtime=downtime,
+            serves=list(serves),
+        )
+        self.changes.append(change)
 
     def save(self, **state: Any) -> None:
-        """Write the notes so far, with new attributes of the task. They replace the earlier ones, which count if the task never ends."""
-        self.task, self.is_saved = dataclasses.replace(self.task, **state), True
-        changes = [{name: value for name, value in vars(one).items() if name != "task"} for one in self.changes]
+        """Write the notes so far, with new attributes of the task.
+
+        They replace the earlier ones, which count if the task never ends.
+        """
+        self.task = dataclasses.replace(self.task, **state)
+        self.is_saved = True
+        changes = [_serialize_change(change) for change in self.changes]
         _run_folder.append(FILE, [{"id": self._id, "task": vars(self.task), "changes": changes}])
         if changes and self.task.step and not self.only_compares:
             _run_folder.append(f"{_STEPS}/{digest(self.task.host)}", [[self.task.step, self.task.host]])
 
 
-def phase_of(variables: Mapping[str, Any]) -> str:
-    """The phase of a task."""
-    if (phase := str(variables.get("__cluster_phase") or APPLY)) not in (PREVIEW, APPLY, VERIFY):
+def _serialize_change(change: Change) -> dict[str, Any]:
+    """Leave out the task, which a line of the journal has once for all of its changes."""
+    return {name: value for name, value in vars(change).items() if name != "task"}
+
+
+def _parse_change(data: Mapping[str, Any], task: Task) -> Change:
+    fields = dict(data)
+    fields["serves"] = [tuple(key) for key in data["serves"]]
+    return Change(**fields, task=task)
+
+
+def get_phase(variables: Mapping[str, Any]) -> str:
+    """Return the phase of the run in which a task with these variables runs."""
+    phase = str(variables.get("__cluster_phase") or APPLY)
+    if phase not in (PREVIEW, APPLY, VERIFY):
         raise ValueError(f"__cluster_phase is {phase}. It has to be {PREVIEW} or {VERIFY}, as plain text, or not set.")
     return phase
 
 
 def digest(value: Any, *, run: str = "") -> str:
-    """The digest of plain data, without the token of the run. The token of a new etcd cluster contains it."""
+    """Hash plain data. The token of the run is left out, because the token of a new etcd cluster contains it."""
     text = json.dumps(value, sort_keys=True)
-    return hashlib.sha256((text.replace(run, "") if run else text).encode()).hexdigest()
+    if run:
+        text = text.replace(run, "")
+    return hashlib.sha256(text.encode()).hexdigest()
 
 
-def path() -> Path:
-    (found := _run_folder.path(FILE)).touch()
-    return found
+def ensure_file() -> Path:
+    """Create the file of the journal if it is missing, and return its path."""
+    path = _run_folder.path(FILE)
+    path.touch()
+    return path
 
 
-def position() -> int:
-    """Where the next note will begin."""
-    return path().stat().st_size
+def get_position() -> int:
+    """Return the offset in the file at which the next line will begin."""
+    return ensure_file().stat().st_size
 
 
 def parse(lines: Iterable[bytes]) -> Iterator[tuple[str, Task, list[Change]]]:
-    """ID, task and changes of each line. Of the lines with the same ID, the last one counts."""
+    """Yield the ID, the task and the changes of each line. Of the lines with the same ID, the last one counts."""
     for entry in _run_folder.parse(lines):
         task = Task(**entry["task"])
-        yield entry["id"], task, [Change(**{**one, "serves": [*map(tuple, one["serves"])]}, task=task) for one in entry["changes"]]
+        changes = [_parse_change(data, task) for data in entry["changes"]]
+        yield entry["id"], task, changes
 
 
-def changes(*, phase: str, since: int = 0) -> list[Change]:
-    """The changes of a phase in the order of their tasks, from a L(position) on."""
-    with path().open("rb") as file:
+def read_changes(*, phase: str, since: int = 0) -> list[Change]:
+    """Return the changes of a phase in the order of their tasks. C(since) is a result of L(get_position)."""
+    with ensure_file().open("rb") as file:
         file.seek(since)
-        latest = {identity: found for identity, task, found in parse(file) if task.phase == phase}
-    return [change for found in latest.values() for change in found]
+        changes_by_task = {task_id: changes for task_id, task, changes in parse(file) if task.phase == phase}
+    return list(itertools.chain.from_iterable(changes_by_task.values()))
 
 
-def changed_steps(host: str | None = None) -> set[tuple[str, str]]:
-    """Step and host of the tasks with changes in the real stages. Each host has a file, because thousands of them ask for their own."""
-    names = [digest(host)] if host else [one.name for one in _run_folder.path(_STEPS).glob("*")]
-    return {(step, name) for file in names for step, name in _run_folder.entries(f"{_STEPS}/{file}")}
+def read_changed_steps(host: str | None = None) -> set[tuple[str, str]]:
+    """Return the step and the host of each task with changes in the phase L(APPLY), for one host or for all.
+
+    Each host has a file, because thousands of them ask for their own.
+    """
+    file_names = [digest(host)] if host else [path.name for path in _run_folder.path(_STEPS).glob("*")]
+    changed_steps = set()
+    for file_name in file_names:
+        for step, changed_host in _run_folder.read_entries(f"{_STEPS}/{file_name}"):
+            changed_steps.add((step, changed_host))
+    return changed_steps

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: remembers the hosts that had no component when the run began. Their facts change while the run builds them."""
+"""Private to quorate.kubernetes: remembers the hosts that had no component when the run began.
+
+Their facts change while the run builds them.
+"""
 
 from __future__ import annotations
 
@@ -10,10 +13,10 @@ from collections.abc import Iterable
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal, _run_folder
 
 
-def observed(host: str, *, is_empty: bool) -> None:
-    """Only the first observation of a host counts."""
-    if _run_folder.is_first(f"observed/{_journal.digest(host)}") and is_empty:
-        _run_folder.write(_file(host), True)
+def record_observation(host: str, *, is_empty: bool) -> None:
+    """Remember a host as new if its first observation in this run shows no component."""
+    if _run_folder.claim(f"observed/{_journal.digest(host)}") and is_empty:
+        _run_folder.write(_get_file_name(host), True)
 
 
 def are_known() -> bool:
@@ -22,12 +25,12 @@ def are_known() -> bool:
 
 
 def is_new(host: str) -> bool:
-    return bool(_run_folder.read(_file(host), False))
+    return bool(_run_folder.read(_get_file_name(host), False))
 
 
 def is_new_cluster(masters: Iterable[str]) -> bool:
-    return all(map(is_new, masters))
+    return all(is_new(master) for master in masters)
 
 
-def _file(host: str) -> str:
+def _get_file_name(host: str) -> str:
     return f"new/{_journal.digest(host)}"

@@ -12,9 +12,14 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
 
-def _together(before: _api.Result, now: _api.Result) -> _api.Result:
-    steps = "".join(str((part.get("diff") or {}).get("prepared", "")) for part in (before, now))
-    return {**now, "changed": bool(before.get("changed") or now.get("changed")), "diff": {"prepared": steps}}
+def _merge_results(earlier: _api.Result, latest: _api.Result) -> _api.Result:
+    """Return the latest result, with the changes and the diffs of both executions."""
+    prepared = ""
+    for result in (earlier, latest):
+        diff = result.get("diff") or {}
+        prepared += str(diff.get("prepared", ""))
+    changed = bool(earlier.get("changed") or latest.get("changed"))
+    return {**latest, "changed": changed, "diff": {"prepared": prepared}}
 
 
 class WaitingAction(_api.ApiAction):
@@ -32,4 +37,4 @@ class WaitingAction(_api.ApiAction):
         except _authority.AuthorityError as error:
             return {"failed": True, "msg": str(error), "executions": 0}
         timeout = float(arguments.get("wait_timeout", self.SECONDS))
-        return self.poll(arguments, task_vars=task_vars, timeout=timeout, merge=_together)
+        return self.poll(arguments, task_vars=task_vars, timeout=timeout, merge=_merge_results)

@@ -39,7 +39,7 @@ class Folder:
     def begin(self, claim: _claim.Claim, *, hosts: Sequence[str]) -> None:
         self.path.mkdir(exist_ok=True)
         if not self.course.exists():
-            self._append({"since": _journal.position()})
+            self._append({"since": _journal.get_position()})
         self._write("claim", {"claim": dataclasses.asdict(claim), "hosts": list(hosts)})
 
     def claim(self) -> _claim.Claim | None:

@@ -47,7 +47,7 @@ class Keeper:
         # These files stay open, because their folders are deleted before the last record is sent.
         with (
             self._folder.course.open("rb") as course,
-            _journal.path().open("rb") as journal,
+            _journal.ensure_file().open("rb") as journal,
             self._folder.keeper(self._host).open("wb") as alive,
         ):
             fcntl.flock(alive, fcntl.LOCK_EX)

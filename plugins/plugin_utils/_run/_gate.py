@@ -18,7 +18,7 @@ _BEGIN, _APPROVED = "gate/begin", "gate/approved"
 
 def begin() -> None:
     """Changes before this moment do not count. They are tasks of a playbook that imports ours."""
-    _run_folder.write(_BEGIN, _journal.position())
+    _run_folder.write(_BEGIN, _journal.get_position())
 
 
 def approve(planned: Iterable[_journal.Change]) -> None:
@@ -38,7 +38,7 @@ def unplanned(changes: Iterable[_journal.Change], planned: Collection[_journal.K
 
 def beyond(planned: Iterable[_journal.Key]) -> list[str]:
     """What the real stages have changed beyond a plan, or would change, for people."""
-    found = unplanned(_journal.changes(phase=_journal.APPLY, since=_run_folder.read(_BEGIN, 0)), set(planned))
+    found = unplanned(_journal.read_changes(phase=_journal.APPLY, since=_run_folder.read(_BEGIN, 0)), set(planned))
     return _plan_file.by_hosts((change.host, f'"{_plan_file.words(vars(change))}", in the task "{change.task.name}"') for change in found)
 
 

@@ -58,7 +58,7 @@ def of_host_plan(host: str, plan: HostPlan) -> list[Change]:
 def previewed(plan: _model.Plan) -> list[Change]:
     """What the preview has found. Files of the control node are no drift."""
     return [
-        *(change for change in _journal.changes(phase=_journal.PREVIEW) if change.host != _journal.CONTROL_NODE),
+        *(change for change in _journal.read_changes(phase=_journal.PREVIEW) if change.host != _journal.CONTROL_NODE),
         *(change for host, one in plan.preview.changes.hosts.items() for change in of_host_plan(host, one)),
     ]
 

@@ -30,7 +30,7 @@ def predicted(task: _journal.Task, observation: Observation) -> Observation:
     # A file that does not exist yet gets only what the digest of the inputs needs.
     files: dict[str, Any] = {
         path: {**(observation["files"].get(path) or {}), "digest": digest, "changed": time.time()}
-        for digests in _run_folder.entries(_file(task))
+        for digests in _run_folder.read_entries(_file(task))
         for path, digest in digests.items()
     }
     return _observation.merged(observation, {"files": files})

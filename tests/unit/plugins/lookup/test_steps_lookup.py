@@ -42,7 +42,7 @@ def test_last_check_finds_the_steps_with_changes_without_reading_the_journal():
         notes.add(kind="file", name="a", action="write")
         notes.save()
     _journal.Notes(_journal.Task(host="m3", step="Label the nodes")).save(has_failed=True)
-    _journal.path().unlink()
+    _journal.ensure_file().unlink()
     assert found("verify_steps", want="hosts") == ["w1", "m1"]
     assert (found("verify_steps", **CLEAN), found("verify_steps", host="m1")) == (["system"], ["nodes"])
     assert found("verify_steps", host="m1", ansible_check_mode=True) == []

@@ -24,28 +24,28 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
     ],
 )
 def test_wait_parts(total: float, parts: list[float]) -> None:
-    slices = list(_api.wait_parts(total))
+    slices = list(_api.split_wait(total))
     assert [seconds for seconds, _last in slices] == parts
     assert [last for _seconds, last in slices] == [False] * (len(parts) - 1) + [True]
 
 
 def test_one_hour_needs_few_module_runs() -> None:
-    assert len(list(_api.wait_parts(3600))) < 65
+    assert len(list(_api.split_wait(3600))) < 65
 
 
 @pytest.mark.parametrize("rounds", [1, 3])
 def test_each_further_round_of_a_wait_is_counted_as_a_repeat(rounds: int) -> None:
     action = mock.MagicMock()
     action._execute_module.side_effect = [*[{"waiting": ["a pod"]}] * (rounds - 1), {"waiting": []}]
-    with mock.patch.object(_executions, "note") as note:
-        result = _api.ApiAction.poll(action, {}, task_vars={}, timeout=300, merge=_api.first_with_last_wait)
+    with mock.patch.object(_executions, "record") as note:
+        result = _api.ApiAction.poll(action, {}, task_vars={}, timeout=300, merge=_api.merge_wait_status)
     assert (result["executions"], [call.kwargs["kind"] for call in note.call_args_list]) == (rounds, [_executions.REPEAT] * (rounds - 1))
 
 
 def test_changes_come_from_the_first_run_and_the_wait_from_the_last() -> None:
     first = {"changed": True, "diff": ["d"], "objects": ["o"], "waiting": ["a"]}
     last = {"changed": False, "diff": [], "objects": ["p"], "waiting": [], "failed": True, "msg": "no"}
-    merged = _api.first_with_last_wait(first, last)
+    merged = _api.merge_wait_status(first, last)
     assert merged == {"changed": True, "diff": ["d"], "objects": ["o"], "waiting": [], "failed": True, "msg": "no"}
 
 
@@ -66,7 +66,7 @@ TOPOLOGY = {
     ],
 )
 def test_only_masters_and_the_control_node_get_an_admin_certificate(host: str, *, refused: bool) -> None:
-    assert bool(_api.identity_problem(host, TOPOLOGY)) is refused
+    assert bool(_api.find_identity_problem(host, TOPOLOGY)) is refused
 
 
 @pytest.mark.parametrize(

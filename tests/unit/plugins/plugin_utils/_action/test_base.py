@@ -52,14 +52,14 @@ def run(result=CHANGED, *, notes=(), variables=(), module="new", **keywords):
 )
 def test_each_change_is_noted(given, keys):
     run(**given)
-    assert [change.key for change in _journal.changes(phase=_journal.APPLY)] == keys
+    assert [change.key for change in _journal.read_changes(phase=_journal.APPLY)] == keys
 
 
 @pytest.mark.parametrize("phase", [_journal.PREVIEW, _journal.VERIFY])
 def test_comparisons_neither_make_nor_report_a_change(phase):
     assert run(notes=[OWN], variables={"__cluster_phase": phase}) == {"changed": False, "was_check": True}
-    assert {one: len(_journal.changes(phase=one)) for one in PHASES} == {one: int(one == phase) for one in PHASES}
-    assert "secret" not in _journal.path().read_text()
+    assert {one: len(_journal.read_changes(phase=one)) for one in PHASES} == {one: int(one == phase) for one in PHASES}
+    assert "secret" not in _journal.ensure_file().read_text()
 
 
 @pytest.mark.parametrize(
@@ -97,7 +97,7 @@ def test_gate_ignores_tasks_before_the_playbook():
     ],
 )
 def test_only_diffs_of_the_collection_are_shortened(variables, second):
-    _new_hosts.observed("m1", is_empty=False)
+    _new_hosts.record_observation("m1", is_empty=False)
     assert run(diff=True, variables=variables)["diff"]
     assert run(diff=True, variables=variables)["diff"] == second
 
@@ -106,4 +106,4 @@ def test_task_that_raises_is_noted_as_failed():
     """The history names it."""
     with pytest.raises(AnsibleActionFail):
         run(AnsibleActionFail("The master does not answer."))
-    assert [task.has_failed for _id, task, _changes in _journal.parse(_journal.path().read_bytes().splitlines(keepends=True))] == [True]
+    assert [task.has_failed for _id, task, _changes in _journal.parse(_journal.ensure_file().read_bytes().splitlines(keepends=True))] == [True]

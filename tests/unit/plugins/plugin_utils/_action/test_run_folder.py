@@ -21,15 +21,15 @@ def test_the_last_data_is_read():
 
 
 def test_an_entry_that_is_being_written_is_left_out():
-    assert list(_run_folder.entries("log")) == []
+    assert list(_run_folder.read_entries("log")) == []
     _run_folder.append("log", [1, {"two": "\n"}])
     with _run_folder.path("log").open("a") as file:
         file.write('{"thr')
-    assert list(_run_folder.entries("log")) == [1, {"two": "\n"}]
+    assert list(_run_folder.read_entries("log")) == [1, {"two": "\n"}]
 
 
 def test_one_caller_is_the_first():
-    assert [_run_folder.is_first(name) for name in ("seen/a", "seen/b", "seen/a")] == [True, True, False]
+    assert [_run_folder.claim(name) for name in ("seen/a", "seen/b", "seen/a")] == [True, True, False]
 
 
 def test_a_keeper_that_outlives_its_run_leaves_no_folder(tmp_path):

@@ -19,7 +19,7 @@ def _own_run(tmp_path, monkeypatch):
 def shown(host, diff, *, kind="component", place=None):
     notes = _journal.Notes(_journal.Task(host=host))
     notes.add(kind=kind, name="a", action="change", host=place)
-    return _short_diff.shortened(diff, notes, TOPOLOGY)
+    return _short_diff.shorten(diff, notes, TOPOLOGY)
 
 
 def file(after, *, before="", header="/a"):
@@ -50,11 +50,11 @@ def test_nodes_of_one_task_share_a_diff():
 
 
 def test_nothing_is_printed_for_what_is_new():
-    _new_hosts.observed("m1", is_empty=True)
-    _new_hosts.observed("m1", is_empty=False)
+    _new_hosts.record_observation("m1", is_empty=True)
+    _new_hosts.record_observation("m1", is_empty=False)
     assert shown("m1", file("a")) == []
     assert shown("m1", file("b"), kind=_journal.TASK) == [file("b")]
     assert shown("m1", file("c"), place=_journal.CLUSTER) == [file("c")]
     assert shown("m2", file("labels", header="Node node1")) == []
-    _new_hosts.observed("m2", is_empty=True)
+    _new_hosts.record_observation("m2", is_empty=True)
     assert shown("m1", file("d"), place=_journal.CLUSTER) == []
