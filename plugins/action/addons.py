@@ -100,7 +100,7 @@ class ActionModule(_base.Action):
         topology = _cluster_topology.of(task_vars)
         # Another master may have turned it on.
         recorded = {name: one for name, one in recorded.items() if name in records or name not in topology["addons"]}
-        if not _run_plan.data()["cluster"]["playbook"]["manages_addons"]:
+        if not _run_plan.load_data()["cluster"]["playbook"]["manages_addons"]:
             return _Decision(_plan.of_built_in(records, recorded, applied=applied), [row for row in wanted.rows if row.template], applied)
         plan = functools.partial(_plan.plan, records, recorded, applied=applied)
         allowed = {*_plan.own(recorded, origin=origin), *_text_values.as_list(variables["addons_remove"])}

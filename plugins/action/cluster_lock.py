@@ -62,7 +62,7 @@ class ActionModule(_host_action.HostAction):
         return {"changed": False, "enough": True, **verb(_folder.of_this_run(), arguments, task_vars)}
 
     def _take(self, folder: _folder.Folder, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        cluster, host = _run_plan.current().cluster, arguments["host"]
+        cluster, host = _run_plan.load().cluster, arguments["host"]
         claim = folder.claim()
         if not claim:
             chosen = set(task_vars["ansible_play_hosts_all"]).intersection(cluster.inventory)
@@ -89,7 +89,7 @@ class ActionModule(_host_action.HostAction):
 
     def _read(self, _lock: _folder.Folder, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """A run stores new records on every host that it reaches, so a majority of hosts with records is enough."""
-        hosts, memory, result = _run_plan.current().cluster.lock, _memory.read(), {}
+        hosts, memory, result = _run_plan.load().cluster.lock, _memory.read(), {}
         if not memory.secrets or 2 * len(set(memory.with_records).intersection(hosts)) > len(hosts):
             return {}
         if arguments["host"] not in {*memory.with_records, *memory.silent}:
@@ -165,7 +165,7 @@ class ActionModule(_host_action.HostAction):
         if self._task.check_mode or not folder.claim():
             return {}
         self.perform_other("quorate.kubernetes.cluster_records", {}, dict(task_vars))
-        folder.finish(absent=sorted({*_run_plan.lost(task_vars), *_run_plan.left_out(task_vars)}))
+        folder.finish(absent=sorted({*_run_plan.get_lost_hosts(task_vars), *_run_plan.get_left_out(task_vars)}))
         with contextlib.ExitStack() as files:
             keepers = [files.enter_context(folder.keeper(host).open("r+b")) for host in folder.held()]
             shutil.rmtree(folder.path, ignore_errors=True)

@@ -39,7 +39,7 @@ class ActionModule(_base.LocalAction):
         lock = _folder.of_this_run()
         if self._task.check_mode or not lock.claim() or not _memory.read().secrets:
             return {"records": []}
-        topology, plan = _cluster_topology.of(task_vars), _run_plan.current()
+        topology, plan = _cluster_topology.of(task_vars), _run_plan.load()
         try:
             unwritten = _version_record.record(topology, hosts=set(plan.survey.hosts)) if _has_binaries(plan) else {}
             own = _document.Document(records={**_files.advance(topology["directory"]), **unwritten})

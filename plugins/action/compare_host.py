@@ -21,4 +21,4 @@ class ActionModule(_base.LocalAction):
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the interface
         found = _one_pass.first_difference(self, task_vars)
-        return {"differs": found, "phase": self.notes.task.phase, "survey": _run_plan.data()["survey"]["number"]}
+        return {"differs": found, "phase": self.notes.task.phase, "survey": _run_plan.load_data()["survey"]["number"]}

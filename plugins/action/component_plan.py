@@ -56,7 +56,7 @@ class ActionModule(_base.LocalAction):
             _entries, components = _component_definitions.parse(arguments["components"], templates)
         except _component_definitions.DefinitionError as error:
             raise _base.Refused(str(error)) from error
-        observation = _preview.predicted(self.notes.task, observation)
+        observation = _preview.apply_predictions(self.notes.task, observation)
         plans = _plan.plans(components, observation)
         _refuse_overrides(dict(zip(components, plans)), observation.get("overrides", {}))
         actions = _plan.actions(components, plans)

@@ -49,7 +49,7 @@ class Diagnosis:
         self._arguments, self._task_vars, self._templar, self._display = arguments, task_vars, templar, display
         self._loader = loader
         self._topology = _cluster_topology.of(task_vars)
-        self._plan = _run_plan.current()
+        self._plan = _run_plan.load()
 
     def begun(self) -> dict[str, Any]:
         if unknown := set(self._arguments["hosts"]).difference(self._plan.cluster.inventory):
@@ -82,7 +82,7 @@ class Diagnosis:
         _run_folder.write(STATE, {"report": report, "gaps": gaps})
         answered = [name for name in names if name in observed]
         part = _model.Diagnosis(read, [name for name in self._plan.cluster.lock if name in observed], [] if refusal else answered)
-        _run_plan.keep(dataclasses.replace(self._plan, diagnosis=part, preview=_model.Preview(self._plan.cluster)))
+        _run_plan.save(dataclasses.replace(self._plan, diagnosis=part, preview=_model.Preview(self._plan.cluster)))
         return {}
 
     def written(self) -> dict[str, Any]:
@@ -121,15 +121,15 @@ class Diagnosis:
         return _ansible.raw_variables(self._task_vars["hostvars"], host)
 
     def _add_plan(self, archive: _content.Archive) -> None:
-        failed = _run_plan.view(self._task_vars)["run"]["failed"]
+        failed = _run_plan.build_view(self._task_vars)["run"]["failed"]
         for host in failed:
             archive.lacks("plan", _reason(self._variables(host).get("ansible_failed_result") or {}), [host])
         compared = set(self._plan.diagnosis.compare).difference(failed)
         if "preview_changes" in self._plan.decided:
             absent = set(self._plan.cluster.hosts).difference(compared)
             # Without a key it has no digests, so nobody can guess a setting from them, or approve it.
-            plan = _plan_file.document(
-                _plan_file.previewed(self._plan), key=b"", cluster=self._topology["name"], playbook="site", hooks={}, not_compared=absent
+            plan = _plan_file.build_document(
+                _plan_file.list_previewed_changes(self._plan), key=b"", cluster=self._topology["name"], playbook="site", hooks={}, not_compared=absent
             )
             archive.add_data("plan.json", plan)
             archive.add_text("plan.md", _plan_markdown.render(archive.redacted(plan)))

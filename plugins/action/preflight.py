@@ -44,7 +44,7 @@ class ActionModule(_base.LocalAction):
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         topology, hostvars = _cluster_topology.of(task_vars), task_vars["hostvars"]
         observed = _observation.of_hosts(task_vars["ansible_play_hosts"], hostvars, run=topology["run"])
-        other_version = _run_plan.data()["survey"]["other_version"] or task_vars["groups"].get(_groups.OTHER_VERSION)
+        other_version = _run_plan.load_data()["survey"]["other_version"] or task_vars["groups"].get(_groups.OTHER_VERSION)
         memory = _memory.read()
         found = _checks.findings(
             Facts(
@@ -52,8 +52,8 @@ class ActionModule(_base.LocalAction):
                 {name: one for name, one in observed.items() if one},
                 flannel_network=arguments["flannel_network"],
                 restores=arguments["restores"],
-                applies_inventory=bool(_run_plan.data()["cluster"]["playbook"]["name"]),
-                upgrades=_run_plan.current().cluster.playbook.upgrades,
+                applies_inventory=bool(_run_plan.load_data()["cluster"]["playbook"]["name"]),
+                upgrades=_run_plan.load().cluster.playbook.upgrades,
                 version_change=version_change(topology, hostvars, minor=arguments["minor"]) if other_version else None,
                 witnesses={one["host"]: one["settings"] for one in memory.heard if one["host"] in memory.masters},
             )

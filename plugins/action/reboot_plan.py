@@ -37,7 +37,7 @@ class ActionModule(_base.LocalAction):
             raise _base.Refused(
                 "It is unknown whether this host has to reboot, because it was not observed. Run host_facts with reboot: true first."
             )
-        interrupted = _run_plan.data()["survey"]["reboot_interrupted"] or task_vars["groups"].get(_groups.REBOOT_INTERRUPTED)
+        interrupted = _run_plan.load_data()["survey"]["reboot_interrupted"] or task_vars["groups"].get(_groups.REBOOT_INTERRUPTED)
         further = {
             "packages will be upgraded": arguments["upgrade"],
             "an interrupted run has left it": state["planned"],

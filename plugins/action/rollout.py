@@ -15,7 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed impor
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _host_plans, _steps
 
-RESULTS = (*(step.registers for step in _steps.comparisons()), _host_plans.REBOOT)
+RESULTS = (*(step.registers for step in _steps.list_planning_steps()), _host_plans.REBOOT)
 
 RETURNING = "etcd_returning"
 """Group of the etcd hosts that have data of this cluster but are down."""
@@ -24,10 +24,10 @@ RETURNING = "etcd_returning"
 def steps(topology: Topology, hostvars: Mapping[str, Any], *, returning: Collection[str], drain: bool) -> list[_rollout_plan.RolloutStep]:
     """The order, from the plans and query results that earlier tasks registered. C(drain) says whether the playbook drains nodes."""
     plans = {
-        name: _host_plans.plan({key: hostvars[name].get(key) or {} for key in RESULTS}, one, kinds=topology["hosts"][name]["kinds"])
+        name: _host_plans.build_plan({key: hostvars[name].get(key) or {} for key in RESULTS}, one, kinds=topology["hosts"][name]["kinds"])
         for name, one in _observation.of_cluster(topology, hostvars).items()
     }
-    return _host_plans.steps(topology, hostvars, _host_plans.with_drains(topology, hostvars, plans, drain=drain), returning=returning)
+    return _host_plans.order_steps(topology, hostvars, _host_plans.with_drains(topology, hostvars, plans, drain=drain), returning=returning)
 
 
 class ActionModule(_base.LocalAction):
@@ -39,7 +39,7 @@ class ActionModule(_base.LocalAction):
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         returning = task_vars["groups"].get(RETURNING, ())
         found = steps(_cluster_topology.of(task_vars), task_vars["hostvars"], returning=returning, drain=arguments["drain"])
-        order = _decide.order(found, nodes=(), starts_masters=False)
+        order = _decide.plan_order(found, nodes=(), starts_masters=False)
         for step in order.steps:
             self._display.display(step["text"])
         return {"steps": order.steps, "node_batches": order.restart_nodes.batches, "reboot_batches": order.reboot_hosts.batches}

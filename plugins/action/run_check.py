@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module run_check. It holds the plan of a run against the last observations. No host is contacted."""
+"""Action plugin of the module run_check. It checks that a run has done its plan. No host is contacted."""
 
 from __future__ import annotations
 
@@ -14,7 +14,14 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _host_plans, _model, _plan_file, _run_plan, _steps, _verify
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import (
+    _host_plans,
+    _model,
+    _plan_file,
+    _run_plan,
+    _steps,
+    _verify,
+)
 
 NEEDS = {
     "etcd": "etcd member",
@@ -25,50 +32,71 @@ NEEDS = {
 }
 
 NO_PLAN = (
-    "The run has changed no component, because it ended before it had a plan. Correct the errors above. If there are none, --limit has no host of the "
-    "cluster."
+    "The run has changed no component, because it ended before it had a plan. Correct the errors above. "
+    "If there are none, --limit has no host of the cluster."
 )
 
-DIFFERS_AGAIN = "The run has applied these changes, but the next one would apply them again. Find out what else changes them:"
+DIFFERS_AGAIN = (
+    "The run has applied these changes, but the next one would apply them again. Find out what else changes them:"
+)
 
 TAGS = (
-    "Nothing was changed, because --tags or --skip-tags leaves out the tasks of quorate.kubernetes. They have no tags: a run plans all changes together, "
-    "and changes only what differs. Leave these options out, or use --limit. In a playbook of your own, give import_playbook a tag."
+    "Nothing was changed, because --tags or --skip-tags leaves out the tasks of quorate.kubernetes. "
+    "They have no tags: a run plans all changes together, and changes only what differs. "
+    "Leave these options out, or use --limit. In a playbook of your own, give import_playbook a tag."
 )
 
 
-def missing(plan: _model.Plan, topology: Topology, hostvars: Mapping[str, Any]) -> dict[str, list[str]]:
-    """The steps of each host that the run has not done."""
-    found = {}
+def find_missing_steps(plan: _model.Plan, topology: Topology, hostvars: Mapping[str, Any]) -> dict[str, list[str]]:
+    """Return the planned steps that the run has not done, by host."""
+    steps_by_host = {}
     for name in plan.changes.verify:
-        variables, planned = _ansible.raw_variables(hostvars, name), plan.changes.hosts[name]
+        variables = _ansible.raw_variables(hostvars, name)
+        planned = plan.changes.hosts[name]
         matches = _host_plans.is_unchanged(variables, survey=plan.survey.number, phase=_journal.VERIFY)
-        left = _left(planned, variables, matches=matches, run=topology["run"], kinds=topology["hosts"][name]["kinds"])
-        steps = _verify.missing(planned, left)
+        kinds = topology["hosts"][name]["kinds"]
+        remaining = _plan_remaining(planned, variables, matches=matches, run=topology["run"], kinds=kinds)
+        steps = _verify.find_missing_steps(planned, remaining)
         if steps:
-            found[name] = steps
-    return found
+            steps_by_host[name] = steps
+    return steps_by_host
 
 
-def _left(planned: HostPlan, variables: Mapping[str, Any], *, matches: bool, run: str, kinds: list[str]) -> HostPlan:
-    """What is still to do on a host. C(matches) says that the module compare_host has found no difference.
+def _plan_remaining(
+    planned: HostPlan, variables: Mapping[str, Any], *, matches: bool, run: str, kinds: list[str]
+) -> HostPlan:
+    """Plan what is still to do on a host. C(matches) says that the module compare_host has found no difference.
 
-    If it was not observed and compared again, its results are those that the plan was made from. If a comparison has failed, its steps are still to do.
+    If the host was not observed and compared again, its results are those that the plan was made from. If a comparison
+    has failed, its steps are still to do.
     """
     observation = _observation.of_host(variables, run=run)
-    steps = [] if matches else _steps.comparisons()
-    results = {step.registers: variables[step.registers] for step in steps if _host_plans.has_succeeded(variables.get(step.registers))}
-    unknown = {field: getattr(planned, field) for step in steps if step.registers not in results for field in step.plans}
-    left = _host_plans.plan(results, observation, kinds=kinds)
-    return dataclasses.replace(left, boot=_host_plans.boot(observation), outdated_pods=list(_outdated_pods.of(observation)), **unknown)
+    steps = [] if matches else _steps.list_planning_steps()
+    results = {}
+    unverified_fields = {}
+    for step in steps:
+        if _host_plans.has_succeeded(variables.get(step.registers)):
+            results[step.registers] = variables[step.registers]
+        else:
+            for field in step.plans:
+                unverified_fields[field] = getattr(planned, field)
+    remaining = _host_plans.build_plan(results, observation, kinds=kinds)
+    return dataclasses.replace(
+        remaining,
+        boot=_host_plans.get_boot_id(observation),
+        outdated_pods=list(_outdated_pods.of(observation)),
+        **unverified_fields,
+    )
 
 
 def _check_limit(needs: str, plan: _model.Plan, task_vars: Mapping[str, Any]) -> None:
+    """Refuse a limit that has none of the hosts on which the playbook works."""
     control_node = _ansible.raw_variables(task_vars["hostvars"], "localhost")["inventory_hostname"]
     needed = [control_node] if needs == "localhost" else getattr(plan.cluster, needs)
     if not set(needed) & set(task_vars["ansible_play_hosts_all"]):
         raise _base.Refused(
-            f"Nothing was changed, because --limit has no {NEEDS[needs]}, and this playbook works there. Leave --limit out, or add {needed[0]} to it."
+            f"Nothing was changed, because --limit has no {NEEDS[needs]}, and this playbook works there. "
+            f"Leave --limit out, or add {needed[0]} to it."
         )
 
 
@@ -83,24 +111,40 @@ class ActionModule(_base.LocalAction):
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        view = _run_plan.view(task_vars)
-        plan, run = _model.parse(view), view["run"]
+        view = _run_plan.build_view(task_vars)
+        plan = _model.parse(view)
         if arguments["state"] == "begun":
-            # This task has the tag always. Further tags come from an import, so the user has chosen to leave the playbook out.
-            if not plan.decided and not set(self._task.tags) - {"always"}:
-                raise _base.Refused(TAGS)
-            if plan.decided and arguments["needs"]:
-                _check_limit(arguments["needs"], plan, task_vars)
+            self._check_begun(plan, arguments["needs"], task_vars)
             return {"verified": []}
-        if arguments["required"] and not run["has_planned"]:
+        if arguments["required"] and not view["run"]["has_planned"]:
             raise _base.Refused(NO_PLAN)
-        changes = dataclasses.replace(plan.changes, verify=_run_plan.remaining(plan.changes.verify, task_vars))
+
+        hosts = _run_plan.without_left_out(plan.changes.verify, task_vars)
+        changes = dataclasses.replace(plan.changes, verify=hosts)
         plan = dataclasses.replace(plan, changes=changes)
-        if steps := missing(plan, _cluster_topology.of(task_vars), task_vars["hostvars"]):
-            raise _base.Refused(_verify.report(steps))
-        # Something else may change objects and labels at any time, so this is no error.
-        planned = {step.name for step in _steps.comparisons()}
-        if again := [change for change in _journal.read_changes(phase=_journal.VERIFY) if change.task.step not in planned]:
-            lines = _plan_file.by_hosts((change.host, _plan_file.words(vars(change))) for change in again)
+        missing_steps = find_missing_steps(plan, _cluster_topology.of(task_vars), task_vars["hostvars"])
+        if missing_steps:
+            raise _base.Refused(_verify.format_report(missing_steps))
+        self._warn_about_repeated_changes()
+        return {"verified": hosts, "left_out": sorted(set(view["run"]["absent"]))}
+
+    def _check_begun(self, plan: _model.Plan, needs: str | None, task_vars: Mapping[str, Any]) -> None:
+        # This task has the tag always. Further tags come from an import, so the user has chosen to leave the playbook
+        # out.
+        import_tags = set(self._task.tags) - {"always"}
+        if not plan.decided and not import_tags:
+            raise _base.Refused(TAGS)
+        if plan.decided and needs:
+            _check_limit(needs, plan, task_vars)
+
+    def _warn_about_repeated_changes(self) -> None:
+        """Something else may change objects and labels at any time, so it is no error if they differ again."""
+        planning_steps = {step.name for step in _steps.list_planning_steps()}
+        messages = [
+            (change.host, _plan_file.describe_change(vars(change)))
+            for change in _journal.read_changes(phase=_journal.VERIFY)
+            if change.task.step not in planning_steps
+        ]
+        if messages:
+            lines = _plan_file.format_by_hosts(messages)
             self._display.warning(f"{DIFFERS_AGAIN} {'; '.join(lines)}")
-        return {"verified": list(plan.changes.verify), "left_out": sorted(set(run["absent"]))}

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import dataclasses
-import functools
 from collections.abc import Callable, Mapping
 from typing import Any, ClassVar
 
@@ -21,13 +20,26 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed impor
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _host_plans, _model, _rejoin, _run_plan, _steps
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import (
+    _decide,
+    _host_plans,
+    _model,
+    _rejoin,
+    _run_plan,
+    _steps,
+)
 
+MAX_SHOWN_ADDRESSES = 10
+
+# The parts that follow from the survey, and are decided again after a new one.
 AFTER_SURVEY = ("unchanged", "differing", "programs", "changes", "order")
 
 
-class Run:
-    """What a run knows so far. Each public method returns the plan with one more part."""
+class Planner:
+    """Collects what the run knows from the variables of its hosts, and has the package _run decide from it.
+
+    Each public method takes the plan so far, and returns it with one more part.
+    """
 
     def __init__(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, action: ActionBase) -> None:
         self._action = action
@@ -38,108 +50,145 @@ class Run:
         self._hostvars = task_vars["hostvars"]
 
     def cluster(self, _former: _model.Plan) -> _model.Plan:
-        """The module topology has done it already."""
+        """Begin a new plan. In the playbooks of the collection, the module topology does this."""
         playbook = _model.Playbook(leaves_out=self._arguments["leaves_out"])
-        return _decide.begin(self._topology, self._task_vars["groups"], playbook)
+        return _decide.begin_plan(self._topology, self._task_vars["groups"], playbook)
 
     def survey(self, plan: _model.Plan) -> _model.Plan:
-        found = _observation.of_hosts(self._task_vars["ansible_play_hosts"], self._hostvars, run=self._topology["run"])
-        observations = {name: one for name, one in found.items() if one}
-        # Tasks that change nodes run on a master, because a worker must not get a certificate that may change other nodes.
-        witnesses = [] if observations.keys() & set(self._topology["masters"]) else _memory.read().masters
-        survey = _decide.survey(self._topology, observations, connected=[*self._arguments["connected"], *witnesses])
+        """Sort the hosts by their observations, and drop what was decided from earlier ones."""
+        observations = self._collect_observations(self._task_vars["ansible_play_hosts"])
+        connected = list(self._arguments["connected"])
+        # Tasks that change nodes run on a master, because a worker must not get a certificate that may change other
+        # nodes.
+        if observations.keys().isdisjoint(self._topology["masters"]):
+            connected += _memory.read().masters
+        survey = _decide.survey_hosts(self._topology, observations, connected=connected)
         found_addresses = self._identify(observations) if self._arguments["identify"] else {}
-        changes = bool(found_addresses or survey.abilities)
+
         playbook = plan.cluster.playbook
         nodes = {name: observations[name] for name in survey.nodes} if playbook.renews_pods else {}
-        renewing = _host_plans.to_renew(self._hostvars, nodes, drain=playbook.drains)
+        renewing = _host_plans.select_nodes_to_renew(self._hostvars, nodes, drain=playbook.drains)
         survey = dataclasses.replace(
             survey,
             renew_pods=renewing,
             maybe_unchanged=[name for name in survey.maybe_unchanged if name not in renewing],
             number=plan.survey.number + 1,
-            absent=sorted(_run_plan.lost(self._task_vars).intersection(plan.cluster.hosts)),
+            absent=sorted(_run_plan.get_lost_hosts(self._task_vars).intersection(plan.cluster.hosts)),
             members_to_check=[] if playbook.keeps_etcd or playbook.replaces_etcd else survey.members_to_compare,
             found_addresses=found_addresses,
-            changes_topology=changes,
+            changes_topology=bool(found_addresses or survey.abilities),
         )
         # What has followed from earlier observations does not count any more.
         decided = [part for part in plan.decided if part not in AFTER_SURVEY]
         return dataclasses.replace(
-            plan, survey=survey, programs=_model.Programs(), changes=_model.Changes(), order=_model.Order(), decided=decided
+            plan,
+            survey=survey,
+            programs=_model.Binaries(),
+            changes=_model.Changes(),
+            order=_model.Order(),
+            decided=decided,
         )
 
     def _identify(self, observations: Mapping[str, Observation]) -> Mapping[str, str]:
-        """The addresses that the topology lacks. Raises L(Refused) if one is not clear, or if a machine is another host of the inventory."""
-        identities = {name: _identity.of(one) for name, one in observations.items()}
-        confusions = list(_identity.confusions({**self._topology["leaving"], **self._topology["hosts"]}, identities))
+        """Find the addresses that the topology lacks.
+
+        Raises L(Refused) if one is not clear, or if a machine is another host of the inventory.
+        """
+        identities = {name: _identity.of(observation) for name, observation in observations.items()}
+        known_hosts = {**self._topology["leaving"], **self._topology["hosts"]}
+        confusions = list(_identity.confusions(known_hosts, identities))
         found = _addresses.find(self._topology, observations)
         if problems := confusions or found.problems:
             raise _base.Refused("\n".join(["Nothing was changed.", *problems]))
         return found.addresses
 
     def unchanged(self, plan: _model.Plan) -> _model.Plan:
+        """Compare the workers that are alike all at once, and spare the unchanged ones further comparisons."""
         candidates = set(plan.cluster.only_workers).difference(plan.survey.other_version, plan.survey.renew_pods)
         workers = [name for name in plan.survey.nodes_to_compare if name in candidates]
-        found = _alike.unchanged(self._action, self._task_vars, hosts=workers)
-        return dataclasses.replace(plan, survey=_decide.without_unchanged(plan.survey, found))
+        unchanged = _alike.unchanged(self._action, self._task_vars, hosts=workers)
+        return dataclasses.replace(plan, survey=_decide.without_unchanged(plan.survey, unchanged))
 
     def differing(self, plan: _model.Plan) -> _model.Plan:
-        is_unchanged = functools.partial(_host_plans.is_unchanged, survey=plan.survey.number, phase=_journal.APPLY)
-        unchanged = {name for name in plan.survey.maybe_unchanged if is_unchanged(_ansible.raw_variables(self._hostvars, name))}
+        """Spare the hosts in which the module compare_host has found no difference further comparisons."""
+        unchanged = set()
+        for name in plan.survey.maybe_unchanged:
+            variables = _ansible.raw_variables(self._hostvars, name)
+            if _host_plans.is_unchanged(variables, survey=plan.survey.number, phase=_journal.APPLY):
+                unchanged.add(name)
         return dataclasses.replace(plan, survey=_decide.without_unchanged(plan.survey, unchanged))
 
     def programs(self, plan: _model.Plan) -> _model.Plan:
-        hosts = _run_plan.remaining(plan.survey.to_compare, self._task_vars)
-        lacking = [name for name in hosts if self._result(name, _host_plans.PROGRAMS)["plan"]]
-        return dataclasses.replace(plan, programs=_decide.programs(lacking, in_use=bool(plan.survey.other_version)))
+        """Find the hosts that lack binaries."""
+        hosts = _run_plan.without_left_out(plan.survey.to_compare, self._task_vars)
+        lacking = [name for name in hosts if self._require_result(name, _host_plans.BINARIES)["plan"]]
+        return dataclasses.replace(
+            plan, programs=_decide.plan_binaries(lacking, in_use=bool(plan.survey.other_version))
+        )
 
     def changes(self, plan: _model.Plan) -> _model.Plan:
-        needed, earlier = self._comparisons(plan)
-        plans, store_network, renewing = {}, [], set(plan.survey.renew_pods)
-        for name in _run_plan.remaining(plan.survey.to_compare, self._task_vars):
+        """Build the plan of each compared host, and from these the hosts of each play."""
+        needed, earlier = self._list_expected_results(plan)
+        plans = {}
+        store_network = []
+        renewing = set(plan.survey.renew_pods)
+        for name in _run_plan.without_left_out(plan.survey.to_compare, self._task_vars):
             variables = _ansible.raw_variables(self._hostvars, name)
-            results = {result: variables[result] for result in earlier if _host_plans.has_succeeded(variables.get(result))}
-            results |= {result: plain(_host_plans.result(name, variables, result)) for result, hosts in needed.items() if name in hosts}
+            results = {key: variables[key] for key in earlier if _host_plans.has_succeeded(variables.get(key))}
+            for key, hosts in needed.items():
+                if name in hosts:
+                    results[key] = plain(_host_plans.require_result(name, variables, key))
             observation = _observation.of_host(variables, run=self._topology["run"])
-            plans[name] = _host_plans.plan(results, observation, kinds=self._topology["hosts"][name]["kinds"])
+            plans[name] = _host_plans.build_plan(results, observation, kinds=self._topology["hosts"][name]["kinds"])
             if name in renewing:
                 plans[name] = _host_plans.with_new_pods(plans[name], observation)
             if _host_plans.ETCD in results and results[_host_plans.ETCD]["also"]["store_network"]:
                 store_network.append(name)
-        plans = _host_plans.with_drains(
-            self._topology, self._hostvars, plans, drain=self._arguments["drain"] or plan.cluster.playbook.drains
-        )
-        return self._with_changes(plan, _decide.changes(self._topology, plans, store_network=store_network))
+        drain = self._arguments["drain"] or plan.cluster.playbook.drains
+        plans = _host_plans.with_drains(self._topology, self._hostvars, plans, drain=drain)
+        return self._with_changes(plan, _decide.plan_changes(self._topology, plans, store_network=store_network))
 
-    def _comparisons(self, plan: _model.Plan) -> tuple[dict[str, set[str]], list[str]]:
-        """The hosts that need each result, and the results of earlier stages, which the playbook restore does not run again."""
+    def _list_expected_results(self, plan: _model.Plan) -> tuple[dict[str, set[str]], list[str]]:
+        """Return the hosts that must have each result, and the names of the results of earlier stages.
+
+        Those are optional, because the playbook restore does not run the earlier stages again.
+        """
         if "reboot" in self._arguments["compared"]:
             return {_host_plans.REBOOT: set(plan.cluster.hosts)}, []
-        view = {**_run_plan.as_data(plan), "run": {"failed": []}}
-        needed = {step.registers: set(_steps.hosts_of(step, view)) for step in _steps.table()[_steps.COMPARE]}
-        return needed, [step.registers for step in _steps.comparisons() if step.registers not in needed]
+        view = {**_run_plan.serialize(plan), "run": {"failed": []}}
+        needed = {step.registers: set(_steps.select_hosts(step, view)) for step in _steps.load_table()[_steps.COMPARE]}
+        return needed, [step.registers for step in _steps.list_planning_steps() if step.registers not in needed]
 
     def order(self, plan: _model.Plan) -> _model.Plan:
+        """Decide the order and the batches in which running hosts are interrupted."""
         joining = [name for name, host in plan.changes.hosts.items() if host.etcd == _rollout_plan.JOIN]
-        returning = [name for name in joining if self._result(name, _host_plans.ETCD)["also"]["returns"]]
-        steps = _host_plans.steps(self._topology, self._hostvars, plan.changes.hosts, returning=returning)
-        order = _decide.order(steps, nodes=plan.cluster.nodes, starts_masters=bool(plan.changes.start_control_plane))
+        returning = [name for name in joining if self._require_result(name, _host_plans.ETCD)["also"]["returns"]]
+        steps = _host_plans.order_steps(self._topology, self._hostvars, plan.changes.hosts, returning=returning)
+        order = _decide.plan_order(
+            steps, nodes=plan.cluster.nodes, starts_masters=bool(plan.changes.start_control_plane)
+        )
         return dataclasses.replace(plan, order=order)
 
     def preview_survey(self, plan: _model.Plan) -> _model.Plan:
-        """The survey of the run stays as it is, because a CA that the run creates may change a worker."""
-        return dataclasses.replace(plan, preview=dataclasses.replace(plan.preview, survey=self.unchanged(plan).survey))
+        """Find the hosts that the preview compares.
+
+        The survey of the run stays as it is, because a CA that the run creates may change a worker.
+        """
+        preview = dataclasses.replace(plan.preview, survey=self.unchanged(plan).survey)
+        return dataclasses.replace(plan, preview=preview)
 
     def preview_changes(self, plan: _model.Plan) -> _model.Plan:
+        """Build the plan of each host that the preview has compared."""
         # The playbook diagnose goes on without the hosts whose comparison has failed.
-        survey = _decide.without_unchanged(plan.preview.survey, set(_run_plan.view(self._task_vars)["run"]["failed"]))
+        failed = set(_run_plan.build_view(self._task_vars)["run"]["failed"])
+        survey = _decide.without_unchanged(plan.preview.survey, failed)
         changes = self.changes(dataclasses.replace(plan, survey=survey)).changes
         return dataclasses.replace(plan, preview=dataclasses.replace(plan.preview, changes=changes))
 
     def healing(self, plan: _model.Plan) -> _model.Plan:
+        """Choose the hosts that the playbook heal contacts after the decision of the module etcd_healing."""
         decided = self._arguments["healing"]
-        healing = _decide.healing(
+        healing = _decide.plan_healing(
             self._topology,
             action=decided["action"],
             unreachable=decided["unreachable"],
@@ -149,62 +198,73 @@ class Run:
         return dataclasses.replace(plan, healing=healing)
 
     def replacement(self, plan: _model.Plan) -> _model.Plan:
-        observed = _observation.of_hosts(plan.cluster.masters, self._hostvars, run=self._topology["run"])
-        control_planes = {name: self._result(name, _host_plans.CONTROL_PLANE)["actions"] for name, one in observed.items() if one}
-        decided = self._arguments["healing"]
-        members = _observation.of_hosts(plan.cluster.etcd, self._hostvars, run=self._topology["run"]).values()
-        has_events = any(map(_decide.has_events_quorum, members))
-        replacement = _decide.replacement(
-            self._topology, control_planes, voters=decided["voters"], resumes=decided["resumes"], has_events=has_events
+        """Choose the spares that replace dead members, and the masters that get their addresses."""
+        masters = self._collect_observations(plan.cluster.masters)
+        control_planes = {name: self._require_result(name, _host_plans.CONTROL_PLANE)["actions"] for name in masters}
+        healing = self._arguments["healing"]
+        members = self._collect_observations(plan.cluster.etcd)
+        has_events = any(_decide.has_events_quorum(observation) for observation in members.values())
+        replacement = _decide.plan_replacement(
+            self._topology, control_planes, voters=healing["voters"], resumes=healing["resumes"], has_events=has_events
         )
-        return self._with_changes(dataclasses.replace(plan, replacement=replacement), _decide.replacement_changes(replacement))
+        plan = dataclasses.replace(plan, replacement=replacement)
+        return self._with_changes(plan, _decide.plan_replacement_changes(replacement))
 
     def rejoin(self, plan: _model.Plan) -> _model.Plan:
-        found = _observation.of_hosts(plan.cluster.etcd, self._hostvars, run=self._topology["run"])
-        observations, healing = {name: one for name, one in found.items() if one}, self._arguments["healing"]
-        names = [name.strip() for name in self._arguments["members"].split(",")]
+        """Choose the members with damaged data that join again."""
+        observations = self._collect_observations(plan.cluster.etcd)
+        healing = self._arguments["healing"]
         try:
-            rejoin = (
-                _rejoin.plan(self._topology, observations, healing["rejoin"])
-                if healing
-                else _rejoin.of_named(self._topology, observations, names)
-            )
+            if healing:
+                rejoin = _rejoin.plan(self._topology, observations, healing["rejoin"])
+            else:
+                names = [name.strip() for name in self._arguments["members"].split(",")]
+                rejoin = _rejoin.plan_named(self._topology, observations, names)
         except _rejoin.RejoinError as error:
             raise _base.Refused(f"Nothing was changed. {error}") from error
         return dataclasses.replace(plan, rejoin=rejoin)
 
     def removal(self, plan: _model.Plan) -> _model.Plan:
-        # The ping of a compromised host is skipped.
-        answers = {name: _ansible.raw_variables(self._hostvars, name)["remove_answer"] for name in plan.cluster.leaving}
-        dead = [name for name, answer in answers.items() if answer.get("skipped") or answer.get("unreachable")]
-        reset = [name for name in answers if name not in dead]
-        masters = [
-            name for name in reset if self._topology["api"]["virtual_address"] and "master" in self._topology["leaving"][name]["kinds"]
-        ]
+        """Sort the leaving hosts into those that can be reset and those that cannot."""
+        dead = []
+        reset = []
+        for name in plan.cluster.leaving:
+            answer = _ansible.raw_variables(self._hostvars, name)["remove_answer"]
+            # The ping of a compromised host is skipped.
+            if answer.get("skipped") or answer.get("unreachable"):
+                dead.append(name)
+            else:
+                reset.append(name)
+        masters = []
+        if self._topology["api"]["virtual_address"]:
+            masters = [name for name in reset if "master" in self._topology["leaving"][name]["kinds"]]
         return dataclasses.replace(plan, removal=_model.Removal(reset=reset, dead=dead, virtual_address=masters))
 
-    def _result(self, host: str, name: str) -> Mapping[str, Any]:
-        return _host_plans.result(host, _ansible.raw_variables(self._hostvars, host), name)
+    def _collect_observations(self, hosts: _model.Hosts) -> dict[str, Observation]:
+        return _host_plans.collect_observations(hosts, self._hostvars, run=self._topology["run"])
+
+    def _require_result(self, host: str, name: str) -> Mapping[str, Any]:
+        return _host_plans.require_result(host, _ansible.raw_variables(self._hostvars, host), name)
 
     def _with_changes(self, plan: _model.Plan, changes: _model.Changes) -> _model.Plan:
         changes = dataclasses.replace(changes, verify=[] if self._check_mode else list(changes.hosts))
         return dataclasses.replace(plan, changes=changes)
 
 
-PARTS: Mapping[str, Callable[[Run, _model.Plan], _model.Plan]] = {
-    "cluster": Run.cluster,
-    "survey": Run.survey,
-    "unchanged": Run.unchanged,
-    "differing": Run.differing,
-    "programs": Run.programs,
-    "changes": Run.changes,
-    "order": Run.order,
-    "healing": Run.healing,
-    "replacement": Run.replacement,
-    "rejoin": Run.rejoin,
-    "removal": Run.removal,
-    "preview_survey": Run.preview_survey,
-    "preview_changes": Run.preview_changes,
+PARTS: Mapping[str, Callable[[Planner, _model.Plan], _model.Plan]] = {
+    "cluster": Planner.cluster,
+    "survey": Planner.survey,
+    "unchanged": Planner.unchanged,
+    "differing": Planner.differing,
+    "programs": Planner.programs,
+    "changes": Planner.changes,
+    "order": Planner.order,
+    "healing": Planner.healing,
+    "replacement": Planner.replacement,
+    "rejoin": Planner.rejoin,
+    "removal": Planner.removal,
+    "preview_survey": Planner.preview_survey,
+    "preview_changes": Planner.preview_changes,
 }
 
 
@@ -213,7 +273,12 @@ class ActionModule(_base.LocalAction):
 
     BYPASS_HOST_LOOP = True
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
-        "compared": {"type": "list", "elements": "str", "choices": ["control_plane", "etcd", "nodes", "reboot"], "default": []},
+        "compared": {
+            "type": "list",
+            "elements": "str",
+            "choices": ["control_plane", "etcd", "nodes", "reboot"],
+            "default": [],
+        },
         "connected": {"type": "list", "elements": "str", "default": []},
         "drain": {"type": "bool", "default": False},
         "healing": {
@@ -235,13 +300,19 @@ class ActionModule(_base.LocalAction):
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         part = arguments["part"]
-        plan = PARTS[part](Run(arguments, task_vars, action=self), _run_plan.current())
-        if part == "survey" and (found := plan.survey.found_addresses):
-            shown = ", ".join(f"{host} {address}" for host, address in [*found.items()][:10])
-            self._display.display(
-                f"Addresses found on the hosts: {shown}{', ...' * (len(found) > 10)}. To use another one, set node_address."
-            )
+        planner = Planner(arguments, task_vars, action=self)
+        plan = PARTS[part](planner, _run_plan.load())
+        if part == "survey" and plan.survey.found_addresses:
+            self._show_addresses(plan.survey.found_addresses)
         if part == "order":
-            for line in _decide.order_lines(plan.order.steps):
+            for line in _decide.format_order(plan.order.steps):
                 self._display.display(line)
-        return {"run_plan": _run_plan.keep(dataclasses.replace(plan, decided=[*plan.decided, part]))}
+        plan = dataclasses.replace(plan, decided=[*plan.decided, part])
+        return {"run_plan": _run_plan.save(plan)}
+
+    def _show_addresses(self, addresses: Mapping[str, str]) -> None:
+        pairs = [f"{host} {address}" for host, address in addresses.items()]
+        shown = ", ".join(pairs[:MAX_SHOWN_ADDRESSES])
+        if len(pairs) > MAX_SHOWN_ADDRESSES:
+            shown += ", ..."
+        self._display.display(f"Addresses found on the hosts: {shown}. To use another one, set node_address.")

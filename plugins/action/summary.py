@@ -44,11 +44,11 @@ def _after_build(changes: Sequence[_journal.Change], task_vars: Mapping[str, Any
 
 def _outdated(topology: _cluster_topology.Topology | None, task_vars: Mapping[str, Any]) -> list[str]:
     """The pods that the run leaves outdated, a sentence for each reason."""
-    plan = _run_plan.current()
+    plan = _run_plan.load()
     if not (topology and plan.cluster.playbook.renews_pods):
         return []
     ended = {name for name, one in plan.changes.hosts.items() if one.ends_pods}
-    nodes = [name for name in _run_plan.remaining(plan.survey.nodes, task_vars) if name not in ended or not task_vars["ansible_check_mode"]]
+    nodes = [name for name in _run_plan.without_left_out(plan.survey.nodes, task_vars) if name not in ended or not task_vars["ansible_check_mode"]]
     observed = _observation.of_hosts(nodes, task_vars["hostvars"], run=topology["run"])
     return [what for what, _hosts in _outdated_pods.sentences({name: _outdated_pods.of(one) for name, one in observed.items()})]
 
@@ -70,9 +70,9 @@ class ActionModule(_base.LocalAction):
         topology, is_check = _cluster_topology.find(task_vars), bool(task_vars["ansible_check_mode"])
         # A playbook that has observed no host has missed none.
         hosts = set(topology["in_use"] if topology and _new_hosts.are_known() else ())
-        changes, run = _journal.read_changes(phase=_journal.APPLY), _run_plan.view(task_vars)["run"]
+        changes, run = _journal.read_changes(phase=_journal.APPLY), _run_plan.build_view(task_vars)["run"]
         left_out = set(run["failed"])
-        lost = hosts.intersection([*run["absent"], *_run_plan.lost(task_vars)]) - left_out
+        lost = hosts.intersection([*run["absent"], *_run_plan.get_lost_hosts(task_vars)]) - left_out
         if is_check:
             then = [_after_check(topology)] if changes else []
         else:
@@ -100,6 +100,6 @@ class ActionModule(_base.LocalAction):
         )
         lines = _summary.lines(summarized)
         self._display.display("\n".join(lines))
-        if not is_check and (beyond := _gate.beyond_approved()):
+        if not is_check and (beyond := _gate.describe_unapproved()):
             raise _base.Refused("\n".join([BEYOND, *beyond, AFTER_BEYOND]))
         return {"absent": sorted(left_out | lost), "lines": lines}

@@ -206,7 +206,7 @@ class ActionModule(_base.LocalAction):
             remote=remote,
             pool_kinds=pools,
         )
-        _run_plan.keep(_decide.begin(fact, groups, playbook))
+        _run_plan.save(_decide.begin_plan(fact, groups, playbook))
         moved = {host: ["inventory_dir"] for host, own in variables.items() if own.get("inventory_dir") != beside}
         converted = {host: [*moved.get(host, ()), *read.converted.get(host, ())] for host in sorted({*moved, *read.converted})}
         return {**result, "topology": fact, "converted": converted}

@@ -54,7 +54,7 @@ class ActionModule(_host_action.HostAction):
         arguments, memory, claim = _arguments.validate(self, ARGUMENT_SPEC), _memory.read(), _folder.of_this_run().claim()
         if (arguments["provisional"] and memory.is_outdated) or (claim and memory.heard_for == claim.run and not arguments["again"]):
             return result
-        host, hosts = arguments["host"], list(_run_plan.current().cluster.witnesses)
+        host, hosts = arguments["host"], list(_run_plan.load().cluster.witnesses)
         try:
             hearing = _so_far(memory, arguments, task_vars, begins=host == hosts[0])
         except (_local.LocalError, _record.RecordError) as error:

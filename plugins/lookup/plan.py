@@ -65,16 +65,16 @@ class LookupModule(LookupBase):
     def run(self, terms: list[Any], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[Any]:
         self.set_options(direct=kwargs)
         if terms == ["left_out"]:
-            return [_run_plan.left_out(variables or {})]
+            return [_run_plan.get_left_out(variables or {})]
         if terms == ["has_outdated_records"]:
             return [_memory.read().is_outdated]
         if terms == ["run.earlier_hosts"]:
-            return [_run_plan.earlier_hosts(variables or {})]
-        plan = _run_plan.view(variables or {})
+            return [_run_plan.get_earlier_hosts(variables or {})]
+        plan = _run_plan.build_view(variables or {})
         if not plan["decided"] and _ansible.command_line().get("start_at_task"):
             raise AnsibleLookupError(FROM_THE_BEGINNING)
         try:
-            value = _steps.field(plan, *map(str, terms))
+            value = _steps.get_field(plan, *map(str, terms))
         except _steps.PlanError as error:
             raise AnsibleLookupError(str(error)) from None
-        return [_run_plan.remaining(value, variables or {}) if isinstance(value, list) else value]
+        return [_run_plan.without_left_out(value, variables or {}) if isinstance(value, list) else value]

@@ -78,9 +78,9 @@ def _item(turn: _steps.Turn, *, is_for_all: bool) -> dict[str, Any]:
 
 def _turns(stage: str, variables: Mapping[str, Any], *, plan: _steps.Plan, want: str) -> list[_steps.Turn]:
     if stage != _steps.VERIFY_STEPS:
-        return _steps.turns(stage, plan)
+        return _steps.plan_turns(stage, plan)
     host = str(variables["inventory_hostname"]) if want == "own" else None
-    turns = _steps.turns(stage, plan, changed=() if plan["run"]["is_check"] else _journal.read_changed_steps(host))
+    turns = _steps.plan_turns(stage, plan, changed=() if plan["run"]["is_check"] else _journal.read_changed_steps(host))
     if host and _host_plans.is_unchanged(variables, survey=plan["survey"]["number"], phase=_journal.VERIFY):
         return [turn for turn in turns if not turn.step.plans]
     return turns
@@ -98,9 +98,9 @@ class LookupModule(LookupBase):
 
     def run(self, terms: list[Any], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[Any]:
         self.set_options(direct=kwargs)
-        stages, want, plan = [*map(str, terms)], self.get_option("want"), _run_plan.view(variables or {})
+        stages, want, plan = [*map(str, terms)], self.get_option("want"), _run_plan.build_view(variables or {})
         try:
             turns = [turn for stage in stages for turn in _turns(stage, variables or {}, plan=plan, want=want)]
         except _steps.PlanError as error:
             raise AnsibleLookupError(str(error)) from None
-        return [_steps.play_hosts(stages, plan, turns) if want == "hosts" else _items(turns, variables or {}, want=want)]
+        return [_steps.select_play_hosts(stages, plan, turns) if want == "hosts" else _items(turns, variables or {}, want=want)]

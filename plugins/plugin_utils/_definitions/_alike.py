@@ -157,7 +157,7 @@ def stand_in_for(
 
 def _is_at_rest(observation: Observation) -> bool:
     """Whether a worker runs, and has nothing that a run would finish or install."""
-    is_unfinished = _host_plans.plan({}, observation, kinds=["node"]) != HostPlan()
+    is_unfinished = _host_plans.build_plan({}, observation, kinds=["node"]) != HostPlan()
     return "kubelet" in observation["components"] and not is_unfinished and not _decide.lacks_command(observation)
 
 

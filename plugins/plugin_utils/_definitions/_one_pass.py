@@ -51,7 +51,7 @@ class Call:
 
 def first_difference(action: _base.Action, task_vars: Mapping[str, Any]) -> str:
     """The name of the first step that has to compare the host of a task. Empty if it has no changes."""
-    host, plan = task_vars["inventory_hostname"], _run_plan.view(task_vars)
+    host, plan = task_vars["inventory_hostname"], _run_plan.build_view(task_vars)
     if host not in plan["survey"]["to_compare"]:
         return "the plan does not say what to compare"
     # Only Ansible knows which of two definitions wins. The last check of a run calls this from the role cluster, which brings its own.
@@ -61,9 +61,9 @@ def first_difference(action: _base.Action, task_vars: Mapping[str, Any]) -> str:
     # The expressions of the roles read it in place of the topology. Without it, each that needs the folder would be evaluated twice.
     folder = {"cluster_state_directory": _cluster_topology.of(task_vars)["directory"]}
     variables = {**_expressions.Evaluator(action._templar, task_vars).given(), **folder}
-    for step in _steps.comparisons():
+    for step in _steps.list_planning_steps():
         try:
-            if host in _steps.hosts_of(step, plan) and _differs(action, step, variables):
+            if host in _steps.select_hosts(step, plan) and _differs(action, step, variables):
                 return step.name
         except (Undecided, AnsibleError, _expressions.ExpressionError) as error:
             return f"{step.name}: {error}"
@@ -88,7 +88,7 @@ def _differs(action: _base.Action, step: _steps.Step, given: Mapping[str, Any]) 
             if not _expressions.is_plain(json.dumps(result, default=str)):
                 raise Undecided(call.module)
     kinds = _cluster_topology.of(given)["hosts"][given["inventory_hostname"]]["kinds"]
-    return step.registers not in results or _host_plans.plan(results, _observation.current(given), kinds=kinds) != HostPlan()
+    return step.registers not in results or _host_plans.build_plan(results, _observation.current(given), kinds=kinds) != HostPlan()
 
 
 def _used_often(arguments: Mapping[str, Any], of_roles: Mapping[str, Any]) -> list[str]:

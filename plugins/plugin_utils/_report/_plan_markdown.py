@@ -56,7 +56,7 @@ def _sections(plan: _plan_file.Document) -> Iterable[str]:
     of_host: dict[str, dict[str, Sequence[str]]] = {}
     for entry in plan["changes"]:
         for host in entry["digests"]:
-            of_host.setdefault(host, {})[_plan_file.words(entry)] = entry["details"]
+            of_host.setdefault(host, {})[_plan_file.describe_change(entry)] = entry["details"]
     if of_cluster := of_host.pop(_journal.CLUSTER, None):
         yield "### Cluster\n\n" + _block(_changes([of_cluster]))
     groups: dict[tuple[str, ...], list[str]] = {}

@@ -1,16 +1,25 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: decides the parts of the plan of a run."""
+"""Private to quorate.kubernetes: decides the parts of the plan of a run.
+
+These functions contact no host. The action run_plan collects their arguments, and stores their results.
+"""
 
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Callable, Collection, Mapping, Sequence
+import itertools
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _firewall
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import RESTART, START, UNCHANGED, host_action
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import (
+    RESTART,
+    START,
+    UNCHANGED,
+    host_action,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
@@ -23,25 +32,36 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan, RolloutStep
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _steps
 
-SHOWN_STEPS = 50
+MAX_SHOWN_STEPS = 50
 ASKED_WORKERS = 3
 LEFT_OUT_SHARE = 10
 """A run goes on without one in so many workers. If more fail, the cause is likely one that all have."""
 
 
-def begin(topology: Topology, groups: Mapping[str, Sequence[str]], playbook: _model.Playbook) -> _model.Plan:
-    """A new plan. What was decided for an earlier topology does not count any more."""
-    found, pipeline = cluster(topology, groups, playbook), topology["pipeline"]
-    has_plan_files = playbook.name and any(pipeline.values())
-    preview = _model.Preview(found, is_approved=bool(pipeline["approved"])) if has_plan_files else _model.Preview()
-    return _model.Plan(cluster=found, preview=preview, decided=["cluster"])
+def begin_plan(topology: Topology, groups: Mapping[str, Sequence[str]], playbook: _model.Playbook) -> _model.Plan:
+    """Return a new plan. What was decided for an earlier topology does not count any more."""
+    cluster = group_hosts(topology, groups, playbook)
+    pipeline = topology["pipeline"]
+    preview = _model.Preview()
+    if playbook.name and any(pipeline.values()):
+        preview = _model.Preview(cluster, is_approved=bool(pipeline["approved"]))
+    return _model.Plan(cluster=cluster, preview=preview, decided=["cluster"])
 
 
-def cluster(topology: Topology, groups: Mapping[str, Sequence[str]], playbook: _model.Playbook) -> _model.Cluster:
-    needed = {*topology["masters"], *topology["etcd"], *topology["etcd_spares"]}
-    only_workers = [name for name in topology["nodes"] if name not in needed]
-    lock = list(dict.fromkeys([*topology["masters"], *topology["etcd"]]))
-    return _model.Cluster(
+def _merge_hosts(*host_lists: Iterable[str]) -> list[str]:
+    """Join lists of hosts, and keep only the first occurrence of each host."""
+    return list(dict.fromkeys(itertools.chain(*host_lists)))
+
+
+def group_hosts(
+    topology: Topology, groups: Mapping[str, Sequence[str]], playbook: _model.Playbook
+) -> _model.ClusterHosts:
+    """Sort the hosts of the topology into the lists that plays need before any host is observed."""
+    essential_hosts = {*topology["masters"], *topology["etcd"], *topology["etcd_spares"]}
+    only_workers = [name for name in topology["nodes"] if name not in essential_hosts]
+    lock = _merge_hosts(topology["masters"], topology["etcd"])
+    inventory_groups = [groups.get(name, ()) for name in GROUPS]
+    return _model.ClusterHosts(
         playbook=playbook,
         only_workers=only_workers,
         lock=lock,
@@ -52,7 +72,7 @@ def cluster(topology: Topology, groups: Mapping[str, Sequence[str]], playbook: _
         etcd=list(topology["etcd"]),
         masters=list(topology["masters"]),
         nodes=list(topology["nodes"]),
-        inventory=list(dict.fromkeys(host for name in GROUPS for host in groups.get(name, ()))),
+        inventory=_merge_hosts(*inventory_groups),
         leaving=list(groups.get(LEAVING, ())),
         leaving_etcd=list(groups.get(LEAVING_ETCD, ())),
         hooks=list(topology["hooks"]),
@@ -64,9 +84,11 @@ def cluster(topology: Topology, groups: Mapping[str, Sequence[str]], playbook: _
     )
 
 
-def left_out(failed: Sequence[str], *, only_workers: Collection[str], most: int) -> list[str]:
-    """The failed hosts that a run goes on without. None if there are too many."""
-    return [name for name in failed if name in only_workers] if len(failed) <= most else []
+def select_left_out(failed: Sequence[str], *, only_workers: Collection[str], most: int) -> list[str]:
+    """Return the failed workers that a run goes on without. The list is empty if too many hosts have failed."""
+    if len(failed) > most:
+        return []
+    return [name for name in failed if name in only_workers]
 
 
 def lacks_command(observation: Observation) -> bool:
@@ -95,62 +117,120 @@ def has_reboot_record(observation: Observation) -> bool:
     return bool(reboot and (reboot.get("planned") or reboot.get("rebooted")))
 
 
-def survey(topology: Topology, observations: Mapping[str, Observation], *, connected: Collection[str] = ()) -> _model.Survey:
-    """What follows from the observations. C(connected) are masters outside of the limit that have answered.
+def survey_hosts(
+    topology: Topology, observations: Mapping[str, Observation], *, connected: Collection[str] = ()
+) -> _model.Survey:
+    """Sort the hosts by what their observations show. C(connected) are masters outside of the limit that have answered.
 
     The kind of a host comes from the topology, because a compromised worker could claim to be a member of etcd.
     """
-    with_quorum = [name for name in topology["etcd"] if has_quorum(observations.get(name, {}))]
     masters = [name for name in topology["masters"] if name in observations]
-    recorded = {pool for name in masters for pool in _pool_secrets.recorded(observations[name]).get("token_versions", ())}
-    former_pools = sorted(recorded.difference(topology["pools"]))
     members = [name for name in topology["etcd"] if name in observations]
-    events = [name for name in members if "etcd_events" in topology["hosts"][name]["kinds"]]
-    former_events = [] if events else [name for name in members if _rollout_plan.EVENTS in observations[name]["components"]]
-    is_own = topology["network"]["is_own"]
-    ready = {name: _readiness.condition(one.get("node") or {}, "Ready") for name, one in observations.items()} if is_own else {}
     nodes = [name for name in topology["nodes"] if name in observations]
-    other_version = [name for name, one in observations.items() if runs_other_version(one, topology["versions"])]
-    prepare_system = [name for name, one in observations.items() if _needs_preparation(topology["hosts"][name], one)]
-    differing = {*other_version, *(name for name, one in observations.items() if not one["components"] or lacks_command(one))}
-    return _model.Survey(
-        abilities=_network_findings.common_abilities(topology, observations) if topology.get("is_new") else [],
-        without_network=[name for name, one in ready.items() if _readiness.NO_NETWORK in (one.get("message") or "")],
-        # A run without masters adds workers to a cluster that works.
-        has_network=not is_own or not masters or any(one.get("status") == "True" for one in ready.values()),
-        has_addons=bool(topology.get("addons"))
-        or any("addons" in observations[name] and observations[name]["addons"]["records"] for name in masters),
+    with_quorum = [name for name in members if has_quorum(observations[name])]
+
+    other_version = []
+    maybe_unchanged = []
+    prepare_system = []
+    for name, observation in observations.items():
+        if runs_other_version(observation, topology["versions"]):
+            other_version.append(name)
+        elif observation["components"] and not lacks_command(observation):
+            maybe_unchanged.append(name)
+        if _needs_preparation(topology["hosts"][name], observation):
+            prepare_system.append(name)
+
+    survey = _model.Survey(
         hosts=list(observations),
+        nodes=_merge_hosts(masters, nodes),
         to_compare=list(observations),
-        nodes=list(dict.fromkeys([*masters, *nodes])),
         members_to_compare=members,
         masters_to_compare=masters,
         nodes_to_compare=nodes,
-        maybe_unchanged=[name for name in observations if name not in differing],
+        maybe_unchanged=maybe_unchanged,
         absent_masters=[name for name in topology["masters"] if name not in observations],
         masters=[name for name in topology["masters"] if name in observations or name in connected],
-        etcd=list(dict.fromkeys([*with_quorum, *topology["etcd"]])),
+        etcd=_merge_hosts(with_quorum, topology["etcd"]),
         with_quorum=with_quorum,
         other_version=other_version,
         prepare_system=prepare_system,
         with_options=[name for name in members if _has_options(topology, name, observations[name])],
-        # An API server that the run does not restart would still need it.
-        with_events=events or (former_events if masters == list(topology["masters"]) else []),
-        running_events=[name for name in events if has_events_quorum(observations[name])],
-        former_events=former_events,
-        reboot_interrupted=[name for name, one in observations.items() if has_reboot_record(one)],
-        # Otherwise new machines could get a kubelet that is newer than an API server, or the address of a master that does not run yet.
-        pool_master=masters[:1] if topology["pools"] and masters == list(topology["masters"]) else [],
-        former_pools=former_pools,
-        any_pool_master=sorted(masters, key=lambda name: not _serves_api(observations[name]))[:1] if recorded or topology["pools"] else [],
+        has_addons=bool(topology.get("addons")) or any(_has_addon_records(observations[name]) for name in masters),
+        reboot_interrupted=[name for name, observation in observations.items() if has_reboot_record(observation)],
+        abilities=_network_findings.common_abilities(topology, observations) if topology.get("is_new") else [],
+    )
+    survey = _add_events_etcd(survey, topology, observations)
+    survey = _add_pools(survey, topology, observations)
+    return _add_own_network(survey, topology, observations)
+
+
+def _add_events_etcd(
+    survey: _model.Survey, topology: Topology, observations: Mapping[str, Observation]
+) -> _model.Survey:
+    """Add the hosts that should run the etcd for Events, or that still run it after it was turned off."""
+    members = survey.members_to_compare
+    wanted = [name for name in members if "etcd_events" in topology["hosts"][name]["kinds"]]
+    if wanted:
+        running = [name for name in wanted if has_events_quorum(observations[name])]
+        return dataclasses.replace(survey, with_events=wanted, running_events=running, former_events=[])
+    former = [name for name in members if _rollout_plan.EVENTS in observations[name]["components"]]
+    # An API server that the run does not restart would still need it.
+    to_remove = [] if survey.absent_masters else former
+    return dataclasses.replace(survey, with_events=to_remove, running_events=[], former_events=former)
+
+
+def _add_pools(survey: _model.Survey, topology: Topology, observations: Mapping[str, Observation]) -> _model.Survey:
+    """Add the pools that have left the inventory, and choose the masters from which the run manages pools."""
+    masters = list(survey.masters_to_compare)
+    recorded_pools: set[str] = set()
+    for name in masters:
+        recorded_pools.update(_pool_secrets.recorded(observations[name]).get("token_versions", ()))
+
+    pool_master = []
+    # With an absent master, new machines could get a kubelet that is newer than an API server, or the address of a
+    # master that does not run yet.
+    if topology["pools"] and not survey.absent_masters:
+        pool_master = masters[:1]
+    any_pool_master = []
+    if recorded_pools or topology["pools"]:
+        serving_masters = [name for name in masters if _serves_api(observations[name])]
+        any_pool_master = (serving_masters or masters)[:1]
+    former_pools = sorted(recorded_pools.difference(topology["pools"]))
+    return dataclasses.replace(
+        survey, pool_master=pool_master, any_pool_master=any_pool_master, former_pools=former_pools
     )
 
 
-def without_unchanged(found: _model.Survey, unchanged: Collection[str]) -> _model.Survey:
-    """The survey in which no comparison has these hosts."""
-    names = {"maybe_unchanged", "members_to_check", *(step.field.removeprefix("survey.") for step in _steps.comparisons())}
-    fields: dict[str, Any] = {name: [host for host in getattr(found, name) if host not in unchanged] for name in names}
-    return dataclasses.replace(found, **fields)
+def _add_own_network(
+    survey: _model.Survey, topology: Topology, observations: Mapping[str, Observation]
+) -> _model.Survey:
+    """Add on which nodes the CNI of the user is missing, and whether it works anywhere."""
+    if not topology["network"]["is_own"]:
+        return dataclasses.replace(survey, without_network=[], has_network=True)
+    without_network = []
+    # A run without masters adds workers to a cluster that works.
+    has_network = not survey.masters_to_compare
+    for name, observation in observations.items():
+        ready = _readiness.condition(observation.get("node") or {}, "Ready")
+        if _readiness.NO_NETWORK in (ready.get("message") or ""):
+            without_network.append(name)
+        if ready.get("status") == "True":
+            has_network = True
+    return dataclasses.replace(survey, without_network=without_network, has_network=has_network)
+
+
+def _has_addon_records(observation: Observation) -> bool:
+    return "addons" in observation and bool(observation["addons"]["records"])
+
+
+def without_unchanged(survey: _model.Survey, unchanged: Collection[str]) -> _model.Survey:
+    """Take some hosts out of each list of the survey from which a comparison gets its hosts."""
+    field_names = {"maybe_unchanged", "members_to_check"}
+    field_names.update(step.field.removeprefix("survey.") for step in _steps.list_planning_steps())
+    fields: dict[str, Any] = {}
+    for name in field_names:
+        fields[name] = [host for host in getattr(survey, name) if host not in unchanged]
+    return dataclasses.replace(survey, **fields)
 
 
 def _serves_api(observation: Observation) -> bool:
@@ -159,90 +239,125 @@ def _serves_api(observation: Observation) -> bool:
 
 
 def _needs_preparation(host: Host, observation: Observation) -> bool:
-    of_others = observation["system"]["firewall"] == "ufw" or _fitness.needs_apparmor_parser(observation, kinds=host["kinds"])
-    return lacks_command(observation) or runs_firewalld(observation) or of_others
+    return (
+        observation["system"]["firewall"] == "ufw"
+        or _fitness.needs_apparmor_parser(observation, kinds=host["kinds"])
+        or lacks_command(observation)
+        or runs_firewalld(observation)
+    )
 
 
 def _has_options(topology: Topology, name: str, observation: Observation) -> bool:
-    """A host that only runs etcd has no other kinds than its options. It may still run a component of an option that was turned off."""
+    """Whether a host that is no node wants optional components, or still runs one that was turned off."""
     kinds = set(topology["hosts"][name]["kinds"])
     running = set(observation["components"]) & set(topology["components"])
-    return "node" not in kinds and bool((kinds | running) - {"etcd", "etcd_events", "etcd_spare", _rollout_plan.EVENTS})
+    options = (kinds | running) - {"etcd", "etcd_events", "etcd_spare", _rollout_plan.EVENTS}
+    return "node" not in kinds and bool(options)
 
 
-def programs(lacking: Sequence[str], *, in_use: bool) -> _model.Programs:
-    """A cluster that is in use gets them in batches, because copying and unpacking hundreds of megabytes slows down pods."""
-    return _model.Programs(hosts=lacking, batches=["20%" if in_use else "100%"])
+def plan_binaries(lacking: Sequence[str], *, in_use: bool) -> _model.Binaries:
+    """Plan the installation of binaries.
+
+    A cluster that is in use gets them in batches, because copying and unpacking hundreds of megabytes slows down pods.
+    """
+    return _model.Binaries(hosts=lacking, batches=["20%" if in_use else "100%"])
 
 
-def changes(topology: Topology, plans: Mapping[str, HostPlan], *, store_network: Sequence[str] = ()) -> _model.Changes:
-    """The hosts of each play, from the plan of each host."""
+def plan_changes(
+    topology: Topology, plans: Mapping[str, HostPlan], *, store_network: Sequence[str] = ()
+) -> _model.Changes:
+    """Derive the hosts of each play from the plan of each host."""
     hosts = {name: plan for name, plan in plans.items() if plan != HostPlan()}
 
-    def those(holds: Callable[[HostPlan], object]) -> list[str]:
-        return [name for name, plan in hosts.items() if holds(plan)]
+    def select(predicate: Callable[[HostPlan], object]) -> list[str]:
+        return [name for name, plan in hosts.items() if predicate(plan)]
 
+    interrupt_etcd = select(lambda plan: plan.reboot or plan.etcd == RESTART)
+    interrupt_control_plane = select(lambda plan: plan.interrupts_control_plane)
     return _model.Changes(
         hosts=hosts,
-        bootstrap_etcd=those(lambda plan: plan.etcd == BOOTSTRAP),
-        start_etcd=those(lambda plan: plan.etcd == START),
-        bootstrap_events=those(lambda plan: plan.events == BOOTSTRAP),
-        start_events=those(lambda plan: plan.events == START),
+        bootstrap_etcd=select(lambda plan: plan.etcd == BOOTSTRAP),
+        start_etcd=select(lambda plan: plan.etcd == START),
+        bootstrap_events=select(lambda plan: plan.events == BOOTSTRAP),
+        start_events=select(lambda plan: plan.events == START),
         protect_events=[name for name in store_network if "etcd_events" in topology["hosts"][name]["kinds"]],
-        remove_events=those(lambda plan: plan.events == _rollout_plan.REMOVE),
+        remove_events=select(lambda plan: plan.events == _rollout_plan.REMOVE),
         store_network=store_network,
-        change_snapshot_timer=those(lambda plan: plan.snapshot_timer),
-        change_options=those(lambda plan: plan.options),
-        start_control_plane=those(lambda plan: host_action(plan.control_plane) == START),
-        change_nodes=those(lambda plan: host_action(plan.node) != UNCHANGED),
-        start_nodes=those(lambda plan: host_action(plan.node) == START),
-        uncordon_nodes=those(lambda plan: plan.cordoned and not plan.interrupts_node),
-        resume_reboot=those(lambda plan: plan.rebooted and not plan.reboot),
-        interrupt_etcd=[name for name in those(lambda plan: plan.reboot or plan.etcd == RESTART) if name in topology["etcd"]],
-        interrupt_control_plane=[name for name in those(lambda plan: plan.interrupts_control_plane) if name in topology["masters"]],
-        need_order=those(lambda plan: plan.needs_order),
+        change_snapshot_timer=select(lambda plan: plan.snapshot_timer),
+        change_options=select(lambda plan: plan.options),
+        start_control_plane=select(lambda plan: host_action(plan.control_plane) == START),
+        change_nodes=select(lambda plan: host_action(plan.node) != UNCHANGED),
+        start_nodes=select(lambda plan: host_action(plan.node) == START),
+        uncordon_nodes=select(lambda plan: plan.cordoned and not plan.interrupts_node),
+        resume_reboot=select(lambda plan: plan.rebooted and not plan.reboot),
+        interrupt_etcd=[name for name in interrupt_etcd if name in topology["etcd"]],
+        interrupt_control_plane=[name for name in interrupt_control_plane if name in topology["masters"]],
+        need_order=select(lambda plan: plan.needs_order),
     )
 
 
-def order(steps: Sequence[RolloutStep], *, nodes: Sequence[str], starts_masters: bool) -> _model.Order:
-    """The hosts and batches of each play, from the steps in their order."""
+def plan_order(steps: Sequence[RolloutStep], *, nodes: Sequence[str], starts_masters: bool) -> _model.Order:
+    """Derive the hosts and batches of each play that interrupts hosts from the ordered steps of the rollout."""
 
-    def stage(name: str) -> _model.Stage:
-        return _model.Stage([step.host for step in steps if step.stage == name], _rollout_plan.batch_sizes(steps, name) or [1])
+    def build_stage(name: str) -> _model.Stage:
+        hosts = [step.host for step in steps if step.stage == name]
+        return _model.Stage(hosts, _rollout_plan.batch_sizes(steps, name) or [1])
 
-    data = [{**dataclasses.asdict(step), "text": f"{number}. {_rollout_plan.text(step)}"} for number, step in enumerate(steps, 1)]
-    servers = stage(_rollout_plan.RESTART_API_SERVERS)
+    numbered_steps = []
+    leading = {}
+    node_steps = {}
+    for number, step in enumerate(steps, 1):
+        data = dataclasses.asdict(step)
+        data["text"] = f"{number}. {_rollout_plan.text(step)}"
+        numbered_steps.append(data)
+        if step.stage == _rollout_plan.RESTART_LEADING_CONTROLLERS:
+            leading[step.host] = list(step.actions)
+        elif step.stage in (_rollout_plan.RESTART_NODES, _rollout_plan.REBOOT_HOSTS):
+            node_steps[step.host] = data
+
+    api_servers = build_stage(_rollout_plan.RESTART_API_SERVERS)
     return _model.Order(
-        steps=data,
-        join_etcd=stage(_rollout_plan.JOIN_ETCD),
-        restart_etcd=stage(_rollout_plan.RESTART_ETCD),
-        join_events=stage(_rollout_plan.JOIN_EVENTS),
-        restart_events=stage(_rollout_plan.RESTART_EVENTS),
-        add_masters=nodes if starts_masters and servers.hosts else [],
-        restart_api_servers=servers,
-        restart_controllers=stage(_rollout_plan.RESTART_CONTROLLERS),
-        restart_leading_controllers=stage(_rollout_plan.RESTART_LEADING_CONTROLLERS),
-        restart_nodes=stage(_rollout_plan.RESTART_NODES),
-        reboot_hosts=stage(_rollout_plan.REBOOT_HOSTS),
-        leading={step.host: list(step.actions) for step in steps if step.stage == _rollout_plan.RESTART_LEADING_CONTROLLERS},
-        node_steps={step["host"]: step for step in data if step["stage"] in (_rollout_plan.RESTART_NODES, _rollout_plan.REBOOT_HOSTS)},
+        steps=numbered_steps,
+        join_etcd=build_stage(_rollout_plan.JOIN_ETCD),
+        restart_etcd=build_stage(_rollout_plan.RESTART_ETCD),
+        join_events=build_stage(_rollout_plan.JOIN_EVENTS),
+        restart_events=build_stage(_rollout_plan.RESTART_EVENTS),
+        add_masters=nodes if starts_masters and api_servers.hosts else [],
+        restart_api_servers=api_servers,
+        restart_controllers=build_stage(_rollout_plan.RESTART_CONTROLLERS),
+        restart_leading_controllers=build_stage(_rollout_plan.RESTART_LEADING_CONTROLLERS),
+        restart_nodes=build_stage(_rollout_plan.RESTART_NODES),
+        reboot_hosts=build_stage(_rollout_plan.REBOOT_HOSTS),
+        leading=leading,
+        node_steps=node_steps,
     )
 
 
-def order_lines(steps: Sequence[Mapping[str, Any]]) -> list[str]:
-    """The order for people. The steps of masters and members come first, so only those of workers are left out."""
-    if len(steps) <= SHOWN_STEPS + 1:
-        return [step["text"] for step in steps]
-    rest = (
-        f"And {len(steps) - SHOWN_STEPS} more, on {show_hosts({step['host'] for step in steps[SHOWN_STEPS:]})}. upgrade_plan_file gets all."
-    )
-    return [*(step["text"] for step in steps[:SHOWN_STEPS]), rest]
+def format_order(steps: Sequence[Mapping[str, Any]]) -> list[str]:
+    """Return the lines that a run prints about its order.
+
+    The steps of masters and members come first, so only those of workers are cut off.
+    """
+    lines = [step["text"] for step in steps]
+    hidden_steps = steps[MAX_SHOWN_STEPS:]
+    if len(hidden_steps) <= 1:
+        return lines
+    hosts = show_hosts({step["host"] for step in hidden_steps})
+    return [*lines[:MAX_SHOWN_STEPS], f"And {len(hidden_steps)} more, on {hosts}. upgrade_plan_file gets all."]
 
 
-def healing(
-    topology: Topology, *, action: str, unreachable: Collection[str], needs_machines: bool = False, preview: bool = False
+def plan_healing(
+    topology: Topology,
+    *,
+    action: str,
+    unreachable: Collection[str],
+    needs_machines: bool = False,
+    preview: bool = False,
 ) -> _model.Healing:
-    """C(action) is the decision of the module etcd_healing. A preview ends where it would need a new machine."""
+    """Choose the hosts that the playbook heal contacts next.
+
+    C(action) is the decision of the module etcd_healing. A preview ends where it would need a new machine.
+    """
     members = [name for name in topology["etcd"] if name not in unreachable]
     if action == "cancel":
         return _model.Healing(ask_again=members)
@@ -250,26 +365,36 @@ def healing(
         return _model.Healing()
     if needs_machines:
         return _model.Healing(make_spares=members)
-    involved = dict.fromkeys([*topology["masters"], *topology["etcd"], *topology["etcd_spares"]])
+    involved = _merge_hosts(topology["masters"], topology["etcd"], topology["etcd_spares"])
     return _model.Healing(take_part=[name for name in involved if name not in unreachable])
 
 
-def replacement(
-    topology: Topology, control_planes: Mapping[str, Mapping[str, str]], *, voters: Collection[str], resumes: bool, has_events: bool = False
+def plan_replacement(
+    topology: Topology,
+    control_planes: Mapping[str, Mapping[str, str]],
+    *,
+    voters: Collection[str],
+    resumes: bool,
+    has_events: bool = False,
 ) -> _model.Replacement:
-    """The spares that join, and the masters whose API servers get their addresses.
+    """Choose the spares that join, and the masters whose API servers get their addresses.
 
     Args:
         topology: the topology with the spares as members.
         control_planes: the planned actions of each reachable master, without the spares.
         voters: the members that vote now.
-        resumes: whether an interrupted run has recorded a replacement. Then each API server lacks the address of its spare already.
+        resumes: whether an interrupted run has recorded a replacement. Then each API server lacks the address of its
+            spare already.
         has_events: whether the etcd for Events has a quorum.
     """
     expected = set(_rollout_plan.SERVING) if resumes else set()
-    matching = [name for name in topology["masters"] if name in control_planes and set(control_planes[name]) <= expected]
+    matching = [
+        name for name in topology["masters"] if name in control_planes and set(control_planes[name]) <= expected
+    ]
     unreachable = [name for name in topology["masters"] if name not in control_planes]
-    spares = sorted(name for name in topology["etcd_replaced"].values() if name in topology["etcd"] and name not in voters)
+    spares = sorted(
+        name for name in topology["etcd_replaced"].values() if name in topology["etcd"] and name not in voters
+    )
     return _model.Replacement(
         spares=spares,
         join_events=spares if has_events else [],
@@ -280,15 +405,13 @@ def replacement(
     )
 
 
-def replacement_changes(replaced: _model.Replacement) -> _model.Changes:
-    """What a replacement changes on each host. It has its own plays, so no other field has hosts."""
-    return _model.Changes(
-        hosts={
-            name: HostPlan(
-                etcd=_rollout_plan.JOIN if name in replaced.spares else UNCHANGED,
-                events=_rollout_plan.JOIN if name in replaced.join_events else UNCHANGED,
-                control_plane={_rollout_plan.API_SERVER: RESTART} if name in replaced.masters else {},
-            )
-            for name in (*replaced.spares, *replaced.masters)
-        }
-    )
+def plan_replacement_changes(replacement: _model.Replacement) -> _model.Changes:
+    """Return what a replacement changes on each host. It has its own plays, so no other field has hosts."""
+    hosts = {}
+    for name in (*replacement.spares, *replacement.masters):
+        hosts[name] = HostPlan(
+            etcd=_rollout_plan.JOIN if name in replacement.spares else UNCHANGED,
+            events=_rollout_plan.JOIN if name in replacement.join_events else UNCHANGED,
+            control_plane={_rollout_plan.API_SERVER: RESTART} if name in replacement.masters else {},
+        )
+    return _model.Changes(hosts=hosts)

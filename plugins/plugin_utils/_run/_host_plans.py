@@ -1,12 +1,12 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: reads the plan of each host from the results of the tasks that have compared it, and orders these plans."""
+"""Private to quorate.kubernetes: builds the plan of each host from the results of the tasks that compared it."""
 
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
@@ -29,90 +29,120 @@ OPTIONS = "etcd_options_plan"
 CONTROL_PLANE = "masters_plan"
 NODE = "workers_plan"
 REBOOT = "reboot_plan"
-PROGRAMS = "__artifacts_result"
+BINARIES = "__artifacts_result"
 COMPARISON = "__cluster_comparison"
 CERTIFICATES = "__pki_installed"
 
 
-def has_succeeded(found: Any) -> bool:
+def has_succeeded(result: Any) -> bool:
     """Whether a registered value is the result of a task that has run and has not failed."""
-    return isinstance(found, Mapping) and not (found.get("skipped") or found.get("failed") or found.get("unreachable"))
+    if not isinstance(result, Mapping):
+        return False
+    return not (result.get("skipped") or result.get("failed") or result.get("unreachable"))
 
 
 def is_unchanged(variables: Mapping[str, Any], *, survey: int, phase: str) -> bool:
     """Whether the module compare_host has found no difference on a host, in this phase and since this survey."""
-    found = variables.get(COMPARISON) or {}
-    return has_succeeded(found) and (found.get("differs"), found.get("survey"), found.get("phase")) == ("", survey, phase)
+    result = variables.get(COMPARISON) or {}
+    if not has_succeeded(result):
+        return False
+    is_current = result.get("survey") == survey and result.get("phase") == phase
+    return is_current and result.get("differs") == ""
 
 
-def result(host: str, variables: Mapping[str, Any], name: str) -> Mapping[str, Any]:
-    """A result that a host must have. Raises L(Refused) without it, because a host that was not compared may need changes."""
+def require_result(host: str, variables: Mapping[str, Any], name: str) -> Mapping[str, Any]:
+    """Return a registered result.
+
+    Raise L(Refused) without it, because a host that was not compared may need changes.
+    """
     if not has_succeeded(variables.get(name)):
         raise _base.Refused(
-            f"The run stops, because it cannot plan the changes of {host}: the task that registers {name} has failed or has not run there. "
-            "Correct the errors above, and run the playbook from its beginning."
+            f"The run stops, because it cannot plan the changes of {host}: the task that registers {name} has failed "
+            "or has not run there. Correct the errors above, and run the playbook from its beginning."
         )
-    found: Mapping[str, Any] = variables[name]
-    return found
+    return variables[name]
 
 
-def plan(results: Mapping[str, Mapping[str, Any]], observation: Observation, *, kinds: Collection[str]) -> HostPlan:
-    """The plan of a host, from the results of the comparisons that apply to it."""
-    etcd, node = results.get(ETCD, {}), results.get(NODE, {}).get("actions") or {}
-    reasons = results.get(REBOOT, {}).get("reasons") or ()
-    pods, reboot = observation.get("pod_network"), observation.get("reboot")
-    renumbers = one_line(pods.get("stale", "")) if pods and NODE in results else ""
-    events = results.get(EVENTS, {}).get("action", UNCHANGED)
-    network = [] if _component_table.OWN_NETWORK in kinds else _component_table.of_pod_network()
+def build_plan(
+    results: Mapping[str, Mapping[str, Any]], observation: Observation, *, kinds: Collection[str]
+) -> HostPlan:
+    """Build the plan of a host from the results of the comparisons that apply to it."""
+    etcd = results.get(ETCD, {})
+    events_action = results.get(EVENTS, {}).get("action", UNCHANGED)
+    if events_action != UNCHANGED and "etcd_events" not in kinds:
+        events_action = _rollout_plan.REMOVE
+
+    node_actions = results.get(NODE, {}).get("actions") or {}
+    replaces_runtime = bool(_component_table.former_runtime(kinds, node_actions))
+    pod_network = observation.get("pod_network")
+    renumbers = one_line(pod_network.get("stale", "")) if pod_network and NODE in results else ""
+    if renumbers:
+        network_components = [] if _component_table.OWN_NETWORK in kinds else _component_table.of_pod_network()
+        # They restart even if they are stopped, because only the play that restarts nodes ends pods.
+        restarts = dict.fromkeys([*network_components, "kubelet"], RESTART)
+        node_actions = {**node_actions, **restarts}
+
+    reboot_reasons = results.get(REBOOT, {}).get("reasons") or ()
+    reboot = observation.get("reboot")
     return HostPlan(
-        programs=bool(results.get(PROGRAMS, {}).get("plan")),
+        programs=bool(results.get(BINARIES, {}).get("plan")),
         certificates=bool(results.get(CERTIFICATES, {}).get("plan")),
         etcd=etcd.get("action", UNCHANGED),
-        events=events if events == UNCHANGED or "etcd_events" in kinds else _rollout_plan.REMOVE,
+        events=events_action,
         snapshot_timer=bool(etcd.get("differing_files")),
         options=results.get(OPTIONS, {}).get("actions") or {},
         control_plane=results.get(CONTROL_PLANE, {}).get("actions") or {},
-        # Also if both are stopped: only the play that restarts nodes ends pods.
-        node={**node, **dict.fromkeys((*network, "kubelet"), RESTART)} if renumbers else node,
+        node=node_actions,
         renumbers=renumbers,
-        replaces_runtime=bool(_component_table.former_runtime(kinds, node)),
+        replaces_runtime=replaces_runtime,
         cordoned="node" in kinds and _is_cordoned(observation.get("node") or {}),
-        reboot="; ".join(reasons),
-        boot=boot(observation) if reasons else "",
+        reboot="; ".join(reboot_reasons),
+        boot=get_boot_id(observation) if reboot_reasons else "",
         rebooted=bool(reboot and reboot.get("rebooted")),
     )
 
 
-def boot(observation: Observation) -> str:
+def get_boot_id(observation: Observation) -> str:
     reboot = observation.get("reboot")
     return str(reboot.get("boot", "")) if reboot else ""
 
 
 def _is_cordoned(node: Mapping[str, Any]) -> bool:
     """Whether a run may have cordoned the node. The module node checks who cordoned it, before it uncordons it."""
-    return bool(node and node["spec"].get("unschedulable") and CORDONED_BY in (node["metadata"].get("annotations") or {}))
+    if not node or not node["spec"].get("unschedulable"):
+        return False
+    return CORDONED_BY in (node["metadata"].get("annotations") or {})
 
 
-def to_renew(hostvars: Mapping[str, Any], nodes: Mapping[str, Observation], *, drain: bool) -> list[str]:
-    """The nodes with outdated pods that may be drained."""
-    return [name for name, one in nodes.items() if one.get("outdated_pods") and is_drained(hostvars[name], drain=drain)]
+def select_nodes_to_renew(hostvars: Mapping[str, Any], nodes: Mapping[str, Observation], *, drain: bool) -> list[str]:
+    """Return the nodes that have outdated pods and may be drained."""
+    outdated = [name for name, observation in nodes.items() if observation.get("outdated_pods")]
+    return [name for name in outdated if is_drained(hostvars[name], drain=drain)]
 
 
-def with_new_pods(one: HostPlan, observation: Observation) -> HostPlan:
-    """The plan of a node that replaces its outdated pods. Not while kubelet or the container runtime are down, because evicted pods would not end."""
-    needed = {"kubelet", *_component_table.of_role("container_runtime")}.intersection(observation["components"])
-    if any(one.node.get(name) == START for name in needed):
-        return one
-    return dataclasses.replace(one, node={**one.node, "kubelet": RESTART}, outdated_pods=list(_outdated_pods.of(observation)))
+def with_new_pods(plan: HostPlan, observation: Observation) -> HostPlan:
+    """Extend the plan of a node so that it replaces its outdated pods.
+
+    The plan stays as it is while kubelet or the container runtime is down, because evicted pods would not end.
+    """
+    needed = {"kubelet", *_component_table.of_role("container_runtime")}
+    installed = needed.intersection(observation["components"])
+    if any(plan.node.get(name) == START for name in installed):
+        return plan
+    node_actions = {**plan.node, "kubelet": RESTART}
+    return dataclasses.replace(plan, node=node_actions, outdated_pods=list(_outdated_pods.of(observation)))
 
 
-def with_drains(topology: Topology, hostvars: Mapping[str, Any], plans: Mapping[str, HostPlan], *, drain: bool) -> dict[str, HostPlan]:
-    """The plans, with the setting of each interrupted node that says whether it is drained."""
+def with_drains(
+    topology: Topology, hostvars: Mapping[str, Any], plans: Mapping[str, HostPlan], *, drain: bool
+) -> dict[str, HostPlan]:
+    """Add to the plan of each interrupted node whether its settings ask for a drain."""
     nodes = set(topology["nodes"])
-    return {
-        name: dataclasses.replace(one, drain=is_drained(hostvars[name], drain=drain)) if name in nodes and one.interrupts_node else one
-        for name, one in plans.items()
-    }
+    updated = dict(plans)
+    for name, plan in plans.items():
+        if name in nodes and plan.interrupts_node:
+            updated[name] = dataclasses.replace(plan, drain=is_drained(hostvars[name], drain=drain))
+    return updated
 
 
 def is_drained(variables: Mapping[str, Any], *, drain: bool) -> bool:
@@ -122,35 +152,53 @@ def is_drained(variables: Mapping[str, Any], *, drain: bool) -> bool:
         variables: variables of its host.
         drain: whether the playbook drains nodes. C(upgrade_drain) of a host can turn that off.
     """
-    return boolean(variables.get("upgrade_drain", True) if drain else variables.get("workers_drain", False))
+    if drain:
+        return boolean(variables.get("upgrade_drain", True))
+    return boolean(variables.get("workers_drain", False))
 
 
-def steps(
+def order_steps(
     topology: Topology, hostvars: Mapping[str, Any], plans: Mapping[str, HostPlan], *, returning: Collection[str]
 ) -> list[_rollout_plan.RolloutStep]:
-    """The order of the plans. It depends on the leaders, if etcd and the API have named them."""
-    names = [*plans, *topology["masters"], *topology["etcd"]]
-    observations = {name: one for name, one in _observation.of_hosts(names, hostvars, run=topology["run"]).items() if one}
-    by_hostname = {one["platform"]["hostname"]: name for name, one in observations.items() if name in topology["masters"]}
-    workers = [name for name, one in sorted(plans.items()) if name not in topology["masters"] and one.interrupts_node]
-    asked = _observation.registered(hostvars, observations, "upgrade_cluster", key="leaders")
-    leaders = (asked or _observation.registered(hostvars, observations, "masters_cluster", key="leaders")).get("leaders") or {}
+    """Put the plans into the order of a rollout. It depends on the leaders, if etcd and the API have named them."""
+    masters = topology["masters"]
+    observations = collect_observations([*plans, *masters, *topology["etcd"]], hostvars, run=topology["run"])
+    workers = [name for name in sorted(plans) if name not in masters and plans[name].interrupts_node]
+    etcd_info = _observation.registered(hostvars, observations, "etcd_cluster", key="leader")
     cluster = _rollout_plan.Cluster(
-        masters=topology["masters"],
+        masters=masters,
         members=topology["etcd"],
         returning=frozenset(returning),
-        leader=_observation.registered(hostvars, observations, "etcd_cluster", key="leader").get("leader"),
-        leaders={name: by_hostname.get(host, host) for name, host in leaders.items()},
-        down=_down(observations),
+        leader=etcd_info.get("leader"),
+        leaders=_find_controller_leaders(masters, hostvars, observations),
+        down=_find_inactive_components(observations),
         batch=_rollout_plan.batch_setting([hostvars[name] for name in workers]),
     )
     return _rollout_plan.steps(plans, cluster)
 
 
-def _down(observations: Mapping[str, Observation]) -> set[tuple[str, str]]:
-    return {
-        (host, name)
-        for host, observation in observations.items()
-        for name, component in observation["components"].items()
-        if component.get("unit", {}).get("active") != "active"
-    }
+def collect_observations(hosts: Sequence[str], hostvars: Mapping[str, Any], *, run: str) -> dict[str, Observation]:
+    """Return the observations of those of the hosts that this run has observed."""
+    observations = _observation.of_hosts(hosts, hostvars, run=run)
+    return {name: observation for name, observation in observations.items() if observation}
+
+
+def _find_controller_leaders(
+    masters: Collection[str], hostvars: Mapping[str, Any], observations: Mapping[str, Observation]
+) -> dict[str, str]:
+    """Return the master that leads each controller. The API knows it by its hostname, and not by its inventory name."""
+    by_hostname = {observations[name]["platform"]["hostname"]: name for name in observations if name in masters}
+    cluster_info = _observation.registered(hostvars, observations, "upgrade_cluster", key="leaders")
+    if not cluster_info:
+        cluster_info = _observation.registered(hostvars, observations, "masters_cluster", key="leaders")
+    leaders = cluster_info.get("leaders") or {}
+    return {controller: by_hostname.get(hostname, hostname) for controller, hostname in leaders.items()}
+
+
+def _find_inactive_components(observations: Mapping[str, Observation]) -> set[tuple[str, str]]:
+    inactive = set()
+    for host, observation in observations.items():
+        for name, component in observation["components"].items():
+            if component.get("unit", {}).get("active") != "active":
+                inactive.add((host, name))
+    return inactive

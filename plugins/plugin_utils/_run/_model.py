@@ -1,7 +1,9 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the plan of a run. Every play and step takes its hosts and batches from it, by the name of a field.
+"""Private to quorate.kubernetes: the plan of a run.
+
+Every play and step takes its hosts and batches from it, by the name of a field.
 
 The plan has one part for each thing that a run learns. One task decides each part. Until then the part has no hosts.
 """
@@ -33,8 +35,11 @@ class Playbook:
 
 
 @dataclasses.dataclass(frozen=True)
-class Cluster:
-    """The hosts by their kind. They differ from the groups of the inventory if a spare has replaced a member, and while hosts are removed."""
+class ClusterHosts:
+    """The hosts by their kind.
+
+    They differ from the groups of the inventory if a spare has replaced a member, and while hosts are removed.
+    """
 
     playbook: Playbook = Playbook()
     hosts: Hosts = ()  # all but unused spares
@@ -43,17 +48,18 @@ class Cluster:
     nodes: Hosts = ()
     only_workers: Hosts = ()  # no masters, members or spares
     lock: Hosts = ()  # masters, then other members; all runs claim them in this order, so one of two that race gets all
-    witnesses: Hosts = ()  # the same, then some workers, which can tell that a cluster has run if all of those are empty
-    may_leave_out: int = 0  # so many of them may fail without stopping the run
+    # the checkout is validated against the hosts of the lock, and a few workers in case all of those are empty
+    witnesses: Hosts = ()
+    may_leave_out: int = 0  # so many workers may fail without stopping the run
     inventory: Hosts = ()  # also unused spares and replaced members
-    with_remote: Hosts = ()  # the same as hosts, if the cluster has a remote
+    with_remote: Hosts = ()  # the same as hosts, if the cluster has backup storage
     leaving: Hosts = ()
     leaving_etcd: Hosts = ()  # only their member of etcd leaves
     hooks: Sequence[str] = ()  # names of the hooks that the inventory has
     cloud_masters: Hosts = ()  # all masters, if the cluster has a cloud provider
-    cloud_nodes: Hosts = ()  # likewise
+    cloud_nodes: Hosts = ()  # all nodes, if it has one
     own_network_masters: Hosts = ()  # all masters, if the cluster has a CNI of the user
-    own_network_nodes: Hosts = ()  # likewise
+    own_network_nodes: Hosts = ()  # all nodes, if it has one
     has_network_in_etcd: bool = False
 
 
@@ -88,15 +94,15 @@ class Survey:
     former_pools: Sequence[str] = ()  # masters have them, but the inventory does not
     any_pool_master: Hosts = ()  # one master, at best with a running API server, if there are pools or former ones
     found_addresses: Mapping[str, str] = dataclasses.field(default_factory=dict)  # those that the topology lacks
-    abilities: Sequence[str] = ()  # of all kernels of a new cluster
-    changes_topology: bool = False  # whether there is one of these two
+    abilities: Sequence[str] = ()  # the features that all kernels of a new cluster have
+    changes_topology: bool = False  # whether there are found_addresses or abilities
     without_network: Hosts = ()  # NotReady, because the CNI of the user does not run there
     has_network: bool = True  # false until the CNI of the user has made a node Ready
 
 
 @dataclasses.dataclass(frozen=True)
-class Programs:
-    """The hosts that lack programs."""
+class Binaries:
+    """The hosts that lack binaries."""
 
     hosts: Hosts = ()
     batches: Sequence[str] = ("100%",)
@@ -150,8 +156,10 @@ class Order:
     restart_leading_controllers: Stage = Stage()
     restart_nodes: Stage = Stage()
     reboot_hosts: Stage = Stage()
-    leading: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)  # master -> its controllers that restart last
-    node_steps: Mapping[str, Mapping[str, Any]] = dataclasses.field(default_factory=dict)  # host -> the step that restarts or reboots it
+    # master -> its controllers that restart last
+    leading: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)
+    # host -> the step that restarts or reboots it
+    node_steps: Mapping[str, Mapping[str, Any]] = dataclasses.field(default_factory=dict)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -203,9 +211,12 @@ class Diagnosis:
 
 @dataclasses.dataclass(frozen=True)
 class Preview:
-    """The parts again for the stage preview, which compares everything before the first change. Without a plan file they have no hosts."""
+    """The parts again for the stage preview, which compares everything before the first change.
 
-    cluster: Cluster = Cluster()
+    Without a plan file they have no hosts.
+    """
+
+    cluster: ClusterHosts = ClusterHosts()
     survey: Survey = dataclasses.field(default_factory=Survey)
     changes: Changes = dataclasses.field(default_factory=Changes)
     is_approved: bool = False  # whether the run has an approved plan
@@ -215,9 +226,9 @@ class Preview:
 class Plan:
     """The plan of a run."""
 
-    cluster: Cluster = Cluster()
+    cluster: ClusterHosts = ClusterHosts()
     survey: Survey = dataclasses.field(default_factory=Survey)
-    programs: Programs = Programs()
+    programs: Binaries = Binaries()
     changes: Changes = dataclasses.field(default_factory=Changes)
     order: Order = dataclasses.field(default_factory=Order)
     healing: Healing = Healing()
@@ -230,28 +241,47 @@ class Plan:
 
 
 def parse(data: Mapping[str, Any]) -> Plan:
-    """The plan from the data that C(dataclasses.asdict) has made of it."""
-    order, preview = data["order"], data["preview"]
-    stages = {name: Stage(**order[name]) for name, default in vars(Order()).items() if isinstance(default, Stage)}
+    """Rebuild a plan from the data that C(dataclasses.asdict) has made of it."""
     return Plan(
-        cluster=_cluster(data["cluster"]),
+        cluster=_parse_cluster(data["cluster"]),
         survey=Survey(**data["survey"]),
-        programs=Programs(**data["programs"]),
-        changes=_changes(data["changes"]),
-        order=Order(**{**order, **stages}),
+        programs=Binaries(**data["programs"]),
+        changes=_parse_changes(data["changes"]),
+        order=_parse_order(data["order"]),
         healing=Healing(**data["healing"]),
         replacement=Replacement(**data["replacement"]),
         rejoin=Rejoin(**data["rejoin"]),
         removal=Removal(**data["removal"]),
         diagnosis=Diagnosis(**data["diagnosis"]),
-        preview=Preview(_cluster(preview["cluster"]), Survey(**preview["survey"]), _changes(preview["changes"]), preview["is_approved"]),
+        preview=_parse_preview(data["preview"]),
         decided=data["decided"],
     )
 
 
-def _cluster(data: Mapping[str, Any]) -> Cluster:
-    return Cluster(**{**data, "playbook": Playbook(**data["playbook"])})
+def _parse_cluster(data: Mapping[str, Any]) -> ClusterHosts:
+    fields = dict(data)
+    fields["playbook"] = Playbook(**data["playbook"])
+    return ClusterHosts(**fields)
 
 
-def _changes(data: Mapping[str, Any]) -> Changes:
-    return Changes(**{**data, "hosts": {name: HostPlan(**host) for name, host in data["hosts"].items()}})
+def _parse_changes(data: Mapping[str, Any]) -> Changes:
+    fields = dict(data)
+    fields["hosts"] = {name: HostPlan(**host) for name, host in data["hosts"].items()}
+    return Changes(**fields)
+
+
+def _parse_order(data: Mapping[str, Any]) -> Order:
+    fields = dict(data)
+    for name, default in vars(Order()).items():
+        if isinstance(default, Stage):
+            fields[name] = Stage(**data[name])
+    return Order(**fields)
+
+
+def _parse_preview(data: Mapping[str, Any]) -> Preview:
+    return Preview(
+        cluster=_parse_cluster(data["cluster"]),
+        survey=Survey(**data["survey"]),
+        changes=_parse_changes(data["changes"]),
+        is_approved=data["is_approved"],
+    )

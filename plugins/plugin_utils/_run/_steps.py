@@ -3,13 +3,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the table of steps in playbooks/files/steps.yml, and which hosts take them.
 
-A plan is the data of L(_run_plan.view). The preview, the last check and the comparisons have no list of their own: they are chosen from this table.
+A plan is the data of L(_run_plan.build_view). The preview, the last check and the comparisons have no list of their
+own: they are chosen from this table.
 """
 
 from __future__ import annotations
 
 import dataclasses
 import functools
+import itertools
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -20,8 +22,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollo
 
 TABLE = Path(__file__).parents[3] / "playbooks/files/steps.yml"
 
-PREVIEW_HOSTS, PREVIEW_CLUSTER, VERIFY, VERIFY_STEPS = "preview_hosts", "preview_cluster", "verify", "verify_steps"
-"""The stages that follow from the others."""
+# These stages are not in the table. Their steps are derived from those of the other stages.
+PREVIEW_HOSTS = "preview_hosts"
+PREVIEW_CLUSTER = "preview_cluster"
+VERIFY = "verify"
+VERIFY_STEPS = "verify_steps"
 
 COMPARE = "compare"
 """The stage whose results each host needs for its plan."""
@@ -35,7 +40,7 @@ class PlanError(Exception):
 
 @dataclasses.dataclass(frozen=True)
 class Step:
-    """A row of the table, which describes the attributes."""
+    """A task file of a role, and the hosts that run it. The head of steps.yml describes the attributes."""
 
     name: str
     run: str
@@ -51,6 +56,7 @@ class Step:
 
     @property
     def field(self) -> str:
+        """The field of the plan that has the hosts of the step."""
         return self.hosts or self.each or self.once
 
     @property
@@ -61,8 +67,11 @@ class Step:
     def tasks(self) -> str:
         return self.run.partition("/")[2]
 
-    def comparing(self) -> Step:
-        return dataclasses.replace(self, run=self.compares) if isinstance(self.compares, str) else self
+    def as_comparison(self) -> Step:
+        """Return the step as it runs when it only compares. Some steps have another task file for that."""
+        if isinstance(self.compares, str):
+            return dataclasses.replace(self, run=self.compares)
+        return self
 
 
 OBSERVE = Step("Observe the host again", "cluster/observe")
@@ -71,7 +80,7 @@ COMPARE_HOST = Step("Compare the host again", "cluster/compare")
 
 @dataclasses.dataclass(frozen=True)
 class Turn:
-    """Some hosts take a step together. C(queue) has all hosts of a step that takes one after the other."""
+    """The hosts that take a step together. C(queue) has all hosts of a step that takes one after the other."""
 
     step: Step
     hosts: Sequence[str]
@@ -80,34 +89,47 @@ class Turn:
 
     @property
     def earlier(self) -> Sequence[str]:
-        return self.queue[: self.queue.index(self.hosts[0])] if self.queue else []
+        """The hosts of the queue that take the step before this turn."""
+        if not self.queue:
+            return []
+        position = self.queue.index(self.hosts[0])
+        return self.queue[:position]
 
     @property
     def title(self) -> str:
         if self.only_compares:
             return f"{self.step.name}, in check mode"
-        return f"{self.step.name} on {self.hosts[0]}, {len(self.earlier) + 1} of {len(self.queue)}" if self.queue else self.step.name
+        if self.queue:
+            return f"{self.step.name} on {self.hosts[0]}, {len(self.earlier) + 1} of {len(self.queue)}"
+        return self.step.name
 
 
 @functools.cache
-def table() -> Mapping[str, Sequence[Step]]:
-    stages = yaml.load(TABLE.read_text("utf-8"), getattr(yaml, "CSafeLoader", yaml.SafeLoader))  # noqa: S506 - safe loaders
-    return {name: [Step(**row) for row in rows] for name, rows in stages.items()}
+def load_table() -> Mapping[str, Sequence[Step]]:
+    """Read the steps of each stage from steps.yml."""
+    loader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+    stages = yaml.load(TABLE.read_text("utf-8"), loader)  # noqa: S506 - safe loaders
+    table = {}
+    for name, rows in stages.items():
+        table[name] = [Step(**row) for row in rows]
+    return table
 
 
-def comparing() -> list[Step]:
-    """The steps that find out themselves what differs."""
-    return [step for steps in table().values() for step in steps if step.compares]
+def list_comparing_steps() -> list[Step]:
+    """Return the steps that find out themselves what differs."""
+    all_steps = itertools.chain.from_iterable(load_table().values())
+    return [step for step in all_steps if step.compares]
 
 
-def comparisons() -> list[Step]:
-    """Those of them from whose results the plan of a host is made."""
-    return [step for step in comparing() if step.registers]
+def list_planning_steps() -> list[Step]:
+    """Return the comparing steps from whose results the plan of a host is made."""
+    return [step for step in list_comparing_steps() if step.registers]
 
 
-def field(plan: Plan, *path: str) -> Any:
-    """The value of a field. The names in the first part of the path are joined by dots."""
-    names, value = [*path[0].split("."), *path[1:]], plan
+def get_field(plan: Plan, *path: str) -> Any:
+    """Return the value of a field of the plan. Only the first part of the path is split at dots."""
+    names = [*path[0].split("."), *path[1:]]
+    value = plan
     for name in names:
         if not isinstance(value, Mapping) or name not in value:
             raise PlanError(f"The plan of the run has no field {'.'.join(names)}.")
@@ -115,60 +137,100 @@ def field(plan: Plan, *path: str) -> Any:
     return value
 
 
-def hosts_of(step: Step, plan: Plan) -> list[str]:
-    """The hosts that take a step. A host that has failed takes none."""
-    named, failed = field(plan, step.field), set(plan["run"]["failed"])
-    # Both are read in any case, so that a syntax check finds a wrong name.
-    needed, excluded = field(plan, step.needs) if step.needs else True, field(plan, step.unless) if step.unless else False
-    hosts = [name for name in named if name not in failed] if needed and not excluded else []
+def select_hosts(step: Step, plan: Plan) -> list[str]:
+    """Return the hosts that take a step. A host that has failed takes none."""
+    # All three fields are read in any case, so that a syntax check finds a wrong name.
+    named_hosts = get_field(plan, step.field)
+    is_needed = get_field(plan, step.needs) if step.needs else True
+    is_excluded = get_field(plan, step.unless) if step.unless else False
+    if is_excluded or not is_needed:
+        return []
+    hosts = _without_failed(named_hosts, plan)
     if step.once:
-        answered = set(plan["survey"]["hosts"])
-        return [name for name in hosts if name in answered][:1]
+        observed = set(plan["survey"]["hosts"])
+        return [name for name in hosts if name in observed][:1]
     return hosts
 
 
-def turns(stage: str, plan: Plan, *, changed: Collection[tuple[str, str]] = ()) -> list[Turn]:
-    """What a stage does, in its order. C(changed) has step and host of each task that has changed something so far."""
-    if stage in (VERIFY, VERIFY_STEPS):
-        return [turn for turn in (_observing(plan) if stage == VERIFY else _verifying(plan, changed)) if turn.hosts]
-    if stage in (PREVIEW_HOSTS, PREVIEW_CLUSTER):
-        plan = {**plan, **plan["preview"]}
-        chosen = [step.comparing() for step in comparing() if bool(step.once) == (stage == PREVIEW_CLUSTER)]
-        return [Turn(step, hosts, only_compares=True) for step in chosen if (hosts := hosts_of(step, plan))]
-    if stage not in table():
+def _without_failed(hosts: Sequence[str], plan: Plan) -> list[str]:
+    failed = set(plan["run"]["failed"])
+    return [name for name in hosts if name not in failed]
+
+
+def plan_turns(stage: str, plan: Plan, *, changed: Collection[tuple[str, str]] = ()) -> list[Turn]:
+    """Return the turns of a stage in their order.
+
+    C(changed) has the step and the host of each task that has changed something so far.
+    """
+    if stage == VERIFY:
+        turns = _plan_last_observation(plan)
+    elif stage == VERIFY_STEPS:
+        turns = _plan_last_comparison(plan, changed)
+    elif stage in (PREVIEW_HOSTS, PREVIEW_CLUSTER):
+        turns = _plan_preview(plan, for_cluster=stage == PREVIEW_CLUSTER)
+    elif stage in load_table():
+        turns = _plan_table_stage(stage, plan)
+    else:
         raise PlanError(f"{TABLE.name} has no stage {stage}.")
-    found: list[Turn] = []
-    for step in table()[stage]:
-        hosts = hosts_of(step, plan)
+    return [turn for turn in turns if turn.hosts]
+
+
+def _plan_table_stage(stage: str, plan: Plan) -> Iterator[Turn]:
+    for step in load_table()[stage]:
+        hosts = select_hosts(step, plan)
         if step.each:
-            found += [Turn(step, [name], hosts) for name in hosts]
-        elif hosts:
-            found.append(Turn(step, hosts))
-    return found
+            for name in hosts:
+                yield Turn(step, [name], queue=hosts)
+        else:
+            yield Turn(step, hosts)
 
 
-def _planned(plan: Plan, fields: Collection[str] = ()) -> list[str]:
-    """The hosts that the run has changed. With C(fields), only those whose plan has one of them."""
-    failed, planned, unchanged = set(plan["run"]["failed"]), plan["changes"]["hosts"], dataclasses.asdict(HostPlan())
-    hosts = [name for name in plan["changes"]["verify"] if name not in failed]
-    return [name for name in hosts if any(planned[name][one] != unchanged[one] for one in fields)] if fields else hosts
+def _plan_preview(plan: Plan, *, for_cluster: bool) -> Iterator[Turn]:
+    """Yield the comparisons that run once for the cluster, or those that run on each host."""
+    preview_plan = {**plan, **plan["preview"]}
+    for step in list_comparing_steps():
+        if bool(step.once) == for_cluster:
+            yield Turn(step.as_comparison(), select_hosts(step, preview_plan), only_compares=True)
 
 
-def _observing(plan: Plan) -> Iterator[Turn]:
-    yield Turn(OBSERVE, _planned(plan))
-    yield Turn(COMPARE_HOST, _planned(plan, [one for step in comparisons() for one in step.plans]))
+def _select_changed_hosts(plan: Plan, fields: Collection[str] = ()) -> list[str]:
+    """Return the hosts that the run has changed. With C(fields), return only those whose plan sets one of them."""
+    hosts = _without_failed(plan["changes"]["verify"], plan)
+    if not fields:
+        return hosts
+    empty_plan = dataclasses.asdict(HostPlan())
+    selected = []
+    for name in hosts:
+        host_plan = plan["changes"]["hosts"][name]
+        if any(host_plan[field] != empty_plan[field] for field in fields):
+            selected.append(name)
+    return selected
 
 
-def _verifying(plan: Plan, changed: Collection[tuple[str, str]]) -> Iterator[Turn]:
-    for step in comparing():
-        hosts = _planned(plan, step.plans) if step.plans else sorted({host for name, host in changed if name == step.name})
-        yield Turn(step.comparing(), [name for name in hosts if name not in plan["run"]["failed"]], only_compares=True)
+def _plan_last_observation(plan: Plan) -> Iterator[Turn]:
+    yield Turn(OBSERVE, _select_changed_hosts(plan))
+    compared_fields: list[str] = []
+    for step in list_planning_steps():
+        compared_fields.extend(step.plans)
+    yield Turn(COMPARE_HOST, _select_changed_hosts(plan, compared_fields))
 
 
-def play_hosts(stages: Collection[str], plan: Plan, found: Sequence[Turn]) -> list[str]:
-    """The hosts of the play of some stages."""
-    hosts = list(dict.fromkeys(name for turn in found for name in turn.hosts))
-    # Its last task has to report a run without a plan.
+def _plan_last_comparison(plan: Plan, changed: Collection[tuple[str, str]]) -> Iterator[Turn]:
+    for step in list_comparing_steps():
+        if step.plans:
+            hosts = _select_changed_hosts(plan, step.plans)
+        else:
+            changed_hosts = {host for step_name, host in changed if step_name == step.name}
+            hosts = _without_failed(sorted(changed_hosts), plan)
+        yield Turn(step.as_comparison(), hosts, only_compares=True)
+
+
+def select_play_hosts(stages: Collection[str], plan: Plan, turns: Sequence[Turn]) -> list[str]:
+    """Return the hosts of the play that runs the turns of some stages."""
+    hosts: list[str] = []
+    for turn in turns:
+        hosts.extend(turn.hosts)
     if VERIFY in stages and not hosts and not plan["run"]["has_planned"]:
-        return [name for name in plan["survey"]["hosts"] if name not in plan["run"]["failed"]][:1]
-    return hosts
+        # The last task needs one host to report that the run has no plan.
+        return _without_failed(plan["survey"]["hosts"], plan)[:1]
+    return list(dict.fromkeys(hosts))

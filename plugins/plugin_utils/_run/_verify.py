@@ -12,35 +12,44 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
 
 
-def missing(planned: HostPlan, left: HostPlan) -> list[str]:
-    """The planned steps in words that are still to do. C(left) is the plan of the same host from its observation at the end of the run."""
-    components = ((planned.control_plane, left.control_plane), (planned.node, left.node), (planned.options, left.options))
-    # A node that the run drained has to be uncordoned too.
-    uncordons = planned.cordoned or planned.drain or planned.replaces_runtime
-    steps = {
-        "install the binaries": planned.programs and left.programs,
-        "install the certificates": planned.certificates and left.certificates,
-        f"{planned.etcd} etcd": UNCHANGED not in (planned.etcd, left.etcd),
-        f"{planned.events} etcd-events": UNCHANGED not in (planned.events, left.events),
-        "change the snapshot timer": planned.snapshot_timer and left.snapshot_timer,
-        **{f"{action} {name}": name in still for actions, still in components for name, action in actions.items()},
-        "reboot": bool(planned.reboot) and left.boot in ("", planned.boot),
-        "finish the reboot": bool(planned.reboot or planned.rebooted) and left.rebooted,
-        **{f"replace the pods that still {reason}": reason in left.outdated_pods for reason in planned.outdated_pods},
-        "uncordon the node": uncordons and left.cordoned,
+def find_missing_steps(planned: HostPlan, remaining: HostPlan) -> list[str]:
+    """Describe the planned steps that are still to do.
+
+    C(remaining) is the plan of the same host, made from its observation at the end of the run.
+    """
+    is_missing = {
+        "install the binaries": planned.programs and remaining.programs,
+        "install the certificates": planned.certificates and remaining.certificates,
+        f"{planned.etcd} etcd": UNCHANGED not in (planned.etcd, remaining.etcd),
+        f"{planned.events} etcd-events": UNCHANGED not in (planned.events, remaining.events),
+        "change the snapshot timer": planned.snapshot_timer and remaining.snapshot_timer,
     }
-    return [words for words, is_missing in steps.items() if is_missing]
+    for planned_actions, remaining_actions in (
+        (planned.control_plane, remaining.control_plane),
+        (planned.node, remaining.node),
+        (planned.options, remaining.options),
+    ):
+        for component, action in planned_actions.items():
+            is_missing[f"{action} {component}"] = component in remaining_actions
+    is_missing["reboot"] = bool(planned.reboot) and remaining.boot in ("", planned.boot)
+    is_missing["finish the reboot"] = bool(planned.reboot or planned.rebooted) and remaining.rebooted
+    for reason in planned.outdated_pods:
+        is_missing[f"replace the pods that still {reason}"] = reason in remaining.outdated_pods
+    # A node that the run drained has to be uncordoned too.
+    must_uncordon = planned.cordoned or planned.drain or planned.replaces_runtime
+    is_missing["uncordon the node"] = must_uncordon and remaining.cordoned
+    return [step for step in is_missing if is_missing[step]]
 
 
-def report(steps: Mapping[str, list[str]]) -> str:
-    """The error of a run, from the missing steps of each host. Hosts with the same steps share a line."""
-    hosts: dict[str, list[str]] = {}
-    for name, words in steps.items():
-        hosts.setdefault(", ".join(words), []).append(name)
-    return "\n".join(
-        [
-            "The run has not done its plan. These steps are missing on the hosts:",
-            *(f"{show_hosts(names)}: {words}" for words, names in hosts.items()),
-            "Correct the errors above, if there are any, and run the same command again. The playbook status shows what is broken.",
-        ]
+def format_report(steps_by_host: Mapping[str, list[str]]) -> str:
+    """Format the error of a run from the missing steps of each host. Hosts with the same steps share a line."""
+    hosts_by_text: dict[str, list[str]] = {}
+    for host, steps in steps_by_host.items():
+        hosts_by_text.setdefault(", ".join(steps), []).append(host)
+    lines = ["The run has not done its plan. These steps are missing on the hosts:"]
+    lines.extend(f"{show_hosts(hosts)}: {text}" for text, hosts in hosts_by_text.items())
+    lines.append(
+        "Correct the errors above, if there are any, and run the same command again. "
+        "The playbook status shows what is broken."
     )
+    return "\n".join(lines)

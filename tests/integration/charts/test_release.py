@@ -255,10 +255,10 @@ def test_plan_depends_on_the_inputs_and_not_on_generated_values(node):
         node.run({"word": word}, then=[{"ansible.builtin.raw": f"cp {node.folder}/tmp/*/quorate/journal {node.folder}"}])
         *_earlier, (_id, _task, changes) = _journal.parse((node.folder / "journal").read_bytes().splitlines(keepends=True))
         assert _summary.change_lines(_summary.Run(changes)) == [f"  cluster: upgrade release {node.namespace}/shop"]
-        return _plan_file.document(changes, key=b"key", cluster="test", playbook="site", hooks={})
+        return _plan_file.build_document(changes, key=b"key", cluster="test", playbook="site", hooks={})
 
     approved = plan(VAULTED)
     assert approved == plan(VAULTED)
     assert TEST_SECRET not in str(approved)
-    assert _plan_file.differences(approved, plan(f"{VAULTED}2")) == [f'cluster: "release {node.namespace}/shop: upgrade" has other content']
+    assert _plan_file.describe_differences(approved, plan(f"{VAULTED}2")) == [f'cluster: "release {node.namespace}/shop: upgrade" has other content']
     assert node.statuses() == ["deployed"]

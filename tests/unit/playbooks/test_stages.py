@@ -57,7 +57,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _mo
 
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
-        _run_plan.keep(_model.parse(plain(task_vars["plan"])))
+        _run_plan.save(_model.parse(plain(task_vars["plan"])))
         return {}
 """
 REPLACED = ("components", "host_module", "manifests", "node")
@@ -125,8 +125,8 @@ def play(tmp_path: Path) -> Play:
         begin = {"hosts": "all", "gather_facts": False, "tasks": [observed, {"quorate.kubernetes.run_plan": {}, "run_once": True}]}
         stage = yaml.safe_load(plays) or [{"import_playbook": str(collection / "playbooks/stages/control_plane.yml")}]
         (tmp_path / "run.yml").write_text(yaml.safe_dump([begin, *stage]), encoding="utf-8")
-        order = _decide.order(steps, nodes=HOSTS, starts_masters=False)
-        variables = {**ROLE_VARIABLES, "plan": _run_plan.as_data(_model.Plan(survey=_model.Survey(hosts=HOSTS), order=order))}
+        order = _decide.plan_order(steps, nodes=HOSTS, starts_masters=False)
+        variables = {**ROLE_VARIABLES, "plan": _run_plan.serialize(_model.Plan(survey=_model.Survey(hosts=HOSTS), order=order))}
         settings = {"COLLECTIONS_PATH": str(tmp_path), "NOCOLOR": "1"}
         completed = subprocess.run(
             [sys.executable, "-m", "ansible", "playbook", "-i", "hosts.yml", "-e", json.dumps(variables), "run.yml"],

@@ -28,7 +28,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _mo
 
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
-        _run_plan.keep(_model.parse(merge_hash(_run_plan.data(), plain(self._task.args))))
+        _run_plan.save(_model.parse(merge_hash(_run_plan.load_data(), plain(self._task.args))))
         return {}
 """
 

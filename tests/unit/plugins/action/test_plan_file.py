@@ -25,9 +25,9 @@ def call(tmp_path, monkeypatch):
             for change in found:
                 notes.add(**change)
             notes.save()
-        cluster = _model.Cluster(hosts=HOSTS, only_workers=["w1"], may_leave_out=1)
+        cluster = _model.ClusterHosts(hosts=HOSTS, only_workers=["w1"], may_leave_out=1)
         plan = _model.Plan(cluster=cluster, preview=_model.Preview(survey=_model.Survey(hosts=HOSTS)), decided=["preview_changes"])
-        _run_plan.keep(plan)
+        _run_plan.save(plan)
         pipeline = {"json": "", "markdown": "", "approved": "", "fail_on_drift": False, **settings}
         variables = {
             "cluster_topology": {"name": "one", "hooks": {}, "is_new": True, "pipeline": pipeline},

@@ -177,7 +177,7 @@ def test_versions_are_compared_only_if_requested() -> None:
 
 @pytest.mark.parametrize(("playbook", "stops"), [("site", True), ("upgrade", True), ("", False)])
 def test_override_of_a_wanted_component_stops_only_the_playbooks_that_apply_the_inventory(playbook, stops, capsys) -> None:
-    _run_plan.keep(_model.Plan(cluster=_model.Cluster(playbook=_model.Playbook(name=playbook))))
+    _run_plan.save(_model.Plan(cluster=_model.ClusterHosts(playbook=_model.Playbook(name=playbook))))
     result = run(w1={"overrides": {name: {"blocking": [f"/{name}.conf replaces it."], "settings": {}} for name in ("kubelet", "docker")}})
     said = str(result) + capsys.readouterr().err
     assert (bool(result.get("failed")), "w1: /kubelet.conf replaces it." in said, "docker" in said) == (stops, True, False)

@@ -78,13 +78,13 @@ def test_comparisons_neither_make_nor_report_a_change(phase):
 )
 def test_gate_passes_only_what_is_planned(given, planned, passes):
     run(**given)
-    assert (not _gate.beyond([planned])) == passes
+    assert (not _gate.describe_unplanned([planned])) == passes
 
 
 def test_gate_ignores_tasks_before_the_playbook():
     run()
     _gate.begin()
-    assert _gate.beyond([]) == []
+    assert _gate.describe_unplanned([]) == []
 
 
 @pytest.mark.parametrize(

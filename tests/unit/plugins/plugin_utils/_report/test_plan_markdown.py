@@ -12,7 +12,7 @@ HOSTS = [f"w{number:04}" for number in range(2000)]
 
 
 def render(changes, **given):
-    return _plan_markdown.render(_plan_file.document(changes, **{"key": b"1", "cluster": "one", "playbook": "site", "hooks": {}, **given}))
+    return _plan_markdown.render(_plan_file.build_document(changes, **{"key": b"1", "cluster": "one", "playbook": "site", "hooks": {}, **given}))
 
 
 def test_equal_hosts_share_a_section():

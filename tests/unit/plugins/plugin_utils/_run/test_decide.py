@@ -34,7 +34,7 @@ def filled(part):
 
 
 def test_reset_also_finds_hosts_that_are_not_in_use():
-    cluster = _decide.cluster(
+    cluster = _decide.group_hosts(
         TOPOLOGY, {"masters": ["m2", "m1"], "etcd": ["m1", "replaced"], "etcd_spares": ["s1"], "web": ["web1"]}, _model.Playbook()
     )
     assert (cluster.inventory, cluster.hosts, cluster.hooks) == (["m2", "m1", "replaced", "s1"], list(KINDS), ["before_run"])
@@ -48,7 +48,7 @@ def test_survey():
         # A worker that claims to be a member.
         "w1": {"components": {}, "etcd": {"quorum": True}, "reboot": {"planned": True}, "unmanaged_services": ["firewalld"]},
     }
-    assert filled(_decide.survey(TOPOLOGY, {name: {**observations.ordinary(), **one} for name, one in observed.items()})) == {
+    assert filled(_decide.survey_hosts(TOPOLOGY, {name: {**observations.ordinary(), **one} for name, one in observed.items()})) == {
         "has_network": True,
         "to_compare": ["e1", "m2", "w1"],
         "nodes": ["m2", "w1"],
@@ -85,7 +85,7 @@ def test_survey():
     ],
 )
 def test_changes(host, plan, plays):
-    changes = _decide.changes(TOPOLOGY, {host: plan, "m2": HostPlan()})
+    changes = _decide.plan_changes(TOPOLOGY, {host: plan, "m2": HostPlan()})
     assert filled(changes) == {play: [host] for play in plays}
     assert list(changes.hosts) == ([host] if plays else [])
 
@@ -95,7 +95,7 @@ def test_order_has_the_hosts_and_batches_of_each_play(starts_masters, add_master
     plans = {name: HostPlan(node=RESTART, drain=True) for name in ("w1", "w2", "w3", "w4")}
     plans["m1"] = HostPlan(control_plane={"kube-apiserver": "restart", "kube-scheduler": "restart"}, node=RESTART)
     steps = _rollout_plan.steps(plans, _rollout_plan.Cluster(masters=["m1"], leaders={"kube-scheduler": "m1"}, batch="2"))
-    order = _decide.order(steps, nodes=["m1", "w1"], starts_masters=starts_masters)
+    order = _decide.plan_order(steps, nodes=["m1", "w1"], starts_masters=starts_masters)
     assert (order.restart_nodes.hosts, order.restart_nodes.batches) == (["m1", "w1", "w2", "w3", "w4"], [1, 1, 2, 1])
     assert (order.restart_etcd.hosts, order.leading, order.add_masters) == ([], {"m1": ["kube-scheduler"]}, add_masters)
     assert [name for name, step in order.node_steps.items() if not step["drained"]] == ["m1"]
@@ -105,7 +105,7 @@ def test_order_has_the_hosts_and_batches_of_each_play(starts_masters, add_master
     ("action", "hosts"), [("heal", {"take_part": ["m1", "m2", "s1"]}), ("cancel", {"ask_again": ["m1", "m2"]}), ("wait", {})]
 )
 def test_healing(action, hosts):
-    assert filled(_decide.healing(TOPOLOGY, action=action, unreachable=["e1"])) == hosts
+    assert filled(_decide.plan_healing(TOPOLOGY, action=action, unreachable=["e1"])) == hosts
 
 
 @pytest.mark.parametrize(
@@ -119,17 +119,17 @@ def test_healing(action, hosts):
 )
 def test_replacement(control_planes, resumes, restarted):
     topology = {**TOPOLOGY, "etcd": ["m1", "s1", "s2"], "etcd_replaced": {"e1": "s1", "e2": "s2"}}
-    replacement = _decide.replacement(topology, control_planes, voters=["m1", "s2"], resumes=resumes)
+    replacement = _decide.plan_replacement(topology, control_planes, voters=["m1", "s2"], resumes=resumes)
     assert (replacement.spares, replacement.masters) == (["s1"], restarted)
-    assert list(_decide.replacement_changes(replacement).hosts) == ["s1", *restarted]
+    assert list(_decide.plan_replacement_changes(replacement).hosts) == ["s1", *restarted]
 
 
 @pytest.mark.parametrize(("failed", "left_out"), [(["w1"], ["w1"]), (["m1", "w1"], ["w1"]), (["w1", "w2", "w3"], [])])
 def test_only_a_few_workers_are_left_out(failed, left_out):
-    assert _decide.left_out(failed, only_workers={"w1", "w2", "w3"}, most=2) == left_out
+    assert _decide.select_left_out(failed, only_workers={"w1", "w2", "w3"}, most=2) == left_out
 
 
 def test_long_order_is_shortened():
-    lines = _decide.order_lines([{"host": f"w{number:04}", "text": str(number)} for number in range(2000)])
+    lines = _decide.format_order([{"host": f"w{number:04}", "text": str(number)} for number in range(2000)])
     assert lines[:-1] == [str(number) for number in range(50)]
     assert "1950 more, on w0050" in lines[-1]

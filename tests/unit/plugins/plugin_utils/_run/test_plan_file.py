@@ -11,13 +11,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file
 
-KEY = _plan_file.key_from("secret")
+KEY = _plan_file.derive_key("secret")
 KUBELET = _journal.Change("w1", "component", "kubelet", "restart", _journal.digest("password"), ["a reason"])
 WORDS = '"component kubelet: restart"'
 
 
 def plan(*changes, **given):
-    return _plan_file.document(changes, **{"key": KEY, "cluster": "one", "playbook": "site", "hooks": {}, **given})
+    return _plan_file.build_document(changes, **{"key": KEY, "cluster": "one", "playbook": "site", "hooks": {}, **given})
 
 
 def other(**fields):
@@ -36,7 +36,7 @@ def other(**fields):
 )
 def test_differences(current, expected):
     approved = _plan_file.parse(json.dumps(plan(KUBELET)).encode(), key=KEY, playbook="site")
-    assert _plan_file.differences(approved, current) == expected
+    assert _plan_file.describe_differences(approved, current) == expected
 
 
 @pytest.mark.parametrize(
@@ -79,4 +79,4 @@ def test_token_of_the_run_is_no_content():
     ],
 )
 def test_steps_that_no_component_shows(host, actions):
-    assert [change.action for change in _plan_file.of_host_plan("m1", host)] == actions
+    assert [change.action for change in _plan_file.list_host_changes("m1", host)] == actions

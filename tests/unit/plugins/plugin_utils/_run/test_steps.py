@@ -11,34 +11,34 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _host_plans, _model, _run_plan, _steps
 
 ROLES = Path(__file__).resolve().parents[5] / "roles"
-STEPS = [step for steps in _steps.table().values() for step in steps]
+STEPS = [step for steps in _steps.load_table().values() for step in steps]
 MASTERS = ["m1", "m2", "m3"]
-CLUSTER, SURVEY = _model.Cluster(masters=MASTERS), _model.Survey(hosts=["m2", "m3", "w1"], nodes=["m2", "m3", "w1"])
+CLUSTER, SURVEY = _model.ClusterHosts(masters=MASTERS), _model.Survey(hosts=["m2", "m3", "w1"], nodes=["m2", "m3", "w1"])
 
 
 def view(*, failed=(), **parts):
-    plan = _run_plan.as_data(_model.Plan(**{"cluster": CLUSTER, "survey": SURVEY, **parts}))
-    return {**plan, "run": _run_plan.view({"groups": {_run_plan.FAILED: failed}})["run"]}
+    plan = _run_plan.serialize(_model.Plan(**{"cluster": CLUSTER, "survey": SURVEY, **parts}))
+    return {**plan, "run": _run_plan.build_view({"groups": {_run_plan.FAILED: failed}})["run"]}
 
 
 def taken(stage, plan, **options):
-    return [(turn.step.run, *turn.hosts) for turn in _steps.turns(stage, plan, **options)]
+    return [(turn.step.run, *turn.hosts) for turn in _steps.plan_turns(stage, plan, **options)]
 
 
 @pytest.mark.parametrize("step", STEPS, ids=lambda step: step.name)
 def test_step_names_tasks_and_fields_that_exist(step):
     """A syntax check does not open the tasks of a step."""
-    for role, _slash, tasks in (one.run.partition("/") for one in (step, step.comparing())):
+    for role, _slash, tasks in (one.run.partition("/") for one in (step, step.as_comparison())):
         assert (ROLES / role / f"tasks/{tasks}.yml").is_file()
     assert sum(map(bool, (step.hosts, step.each, step.once))) == 1
-    assert _steps.hosts_of(step, view(cluster=_model.Cluster(), survey=_model.Survey())) == []
+    assert _steps.select_hosts(step, view(cluster=_model.ClusterHosts(), survey=_model.Survey())) == []
     assert set(step.plans) <= {field.name for field in dataclasses.fields(HostPlan)}
 
 
-@pytest.mark.parametrize("step", _steps.comparisons(), ids=lambda step: step.name)
+@pytest.mark.parametrize("step", _steps.list_planning_steps(), ids=lambda step: step.name)
 def test_result_of_a_comparison_reaches_the_fields_that_it_plans_and_no_others(step):
     result = {"action": "restart", "actions": {"x": "restart"}, "differing_files": ["x"], "plan": ["x"]}
-    plan = _host_plans.plan({step.registers: result}, {}, kinds=["etcd_events"])
+    plan = _host_plans.build_plan({step.registers: result}, {}, kinds=["etcd_events"])
     assert {name for name, value in vars(plan).items() if value != getattr(HostPlan(), name)} == set(step.plans)
 
 
@@ -49,7 +49,7 @@ def test_step_for_the_cluster_takes_the_first_host_that_has_answered_and_has_not
 
 
 def test_hosts_of_a_restart_take_turns():
-    turns = _steps.turns("etcd", view(order=_model.Order(join_etcd=_model.Stage(["m3", "m2"]))))
+    turns = _steps.plan_turns("etcd", view(order=_model.Order(join_etcd=_model.Stage(["m3", "m2"]))))
     assert [(turn.hosts, turn.earlier, turn.title) for turn in turns] == [
         (["m3"], [], "Join etcd on m3, 1 of 2"),
         (["m2"], ["m3"], "Join etcd on m2, 2 of 2"),
@@ -74,11 +74,11 @@ def test_last_check_repeats_the_steps_that_have_found_a_change():
 @pytest.mark.parametrize(("has_planned", "hosts"), [(True, []), (False, ["m2"])])
 def test_last_check_has_a_host_to_report_a_run_without_a_plan(has_planned, hosts):
     plan = view()
-    assert _steps.play_hosts([_steps.VERIFY], {**plan, "run": {**plan["run"], "has_planned": has_planned}}, []) == hosts
+    assert _steps.select_play_hosts([_steps.VERIFY], {**plan, "run": {**plan["run"], "has_planned": has_planned}}, []) == hosts
 
 
 def test_wrong_names_are_errors():
     with pytest.raises(_steps.PlanError, match="no stage ectd"):
-        _steps.turns("ectd", view())
+        _steps.plan_turns("ectd", view())
     with pytest.raises(_steps.PlanError, match=r"no field survey\.ectd"):
-        _steps.hosts_of(_steps.Step("x", "x/y", hosts="cluster.hosts", unless="survey.ectd"), view())
+        _steps.select_hosts(_steps.Step("x", "x/y", hosts="cluster.hosts", unless="survey.ectd"), view())

@@ -37,9 +37,9 @@ REBOOT = HostPlan(reboot="a new kernel", boot="1")
     ],
 )
 def test_missing(planned, left, missing):
-    assert _verify.missing(planned, left) == missing
+    assert _verify.find_missing_steps(planned, left) == missing
 
 
 def test_hosts_with_the_same_steps_share_a_line():
-    lines = _verify.report({"m1": ["restart etcd", "reboot"], "w1": ["reboot"], "w2": ["reboot"]}).splitlines()
+    lines = _verify.format_report({"m1": ["restart etcd", "reboot"], "w1": ["reboot"], "w2": ["reboot"]}).splitlines()
     assert lines[1:-1] == ["m1: restart etcd, reboot", "w1, w2: reboot"]
