@@ -52,7 +52,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
     _unread_sources,
     _value_checks,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _checkout
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _pki_summary
 
 _expressions.read_roles()
 
@@ -194,7 +194,7 @@ class ActionModule(_base.LocalAction):
             _inventory_records.record_addresses(inventory, folder=folder)
         with _memory.changing() as memory:
             memory.is_outdated, memory.secrets = bool(unknown), _memory.secrets_of(store) if store else []
-            memory.keys = dataclasses.asdict(_checkout.keys(store)) if store else {}
+            memory.keys = dataclasses.asdict(_pki_summary.summarize(store)) if store else {}
             memory.installed = _versions.of_checksums(checksums)
         pools = _pool_settings.kinds_of_pools(inventory, templar=self._templar, task_vars=task_vars, folder=beside)
         # Cached facts of earlier runs have another ID and are ignored.

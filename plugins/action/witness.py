@@ -20,7 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _f
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _memory, _version_record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _checkout, _hearing, _testimony
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _host_report, _pki_summary, _validation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Kind
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -31,59 +31,63 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "lost": {"type": "list", "elements": "str", "default": []},
     "older_keys": {"type": "bool", "default": False},
     "provisional": {"type": "bool", "default": False},
-    "purpose": {"type": "str", "choices": list(_hearing.ACCEPTED), "default": "change"},
+    "purpose": {"type": "str", "choices": list(_validation.ACCEPTED_BY_PURPOSE), "default": "change"},
 }
 
 ANSWER_SECONDS = 90
 
-OUTCOMES: Mapping[str, tuple[Collection[Kind], str]] = {
+WARNINGS_BY_PURPOSE: Mapping[str, tuple[Collection[Kind], str]] = {
     "restore": (
-        _hearing.GOING_BACK,
+        _validation.OLDER_KEY_KINDS,
         "The restore goes back to these older keys. CAs, keys and tokens that were dropped since are valid again.",
     ),
     "use": ({Kind.NO_WITNESS}, "The run goes on with them as they are."),
 }
-"""What a run warns of, although it goes on."""
+"""The accepted findings that a run warns of, and the consequence that the warning names."""
 
 
 class ActionModule(_host_action.HostAction):
-    """Hold the checkout against the cluster."""
+    """Validate the checkout against the cluster. The task loops over hosts until the result has C(enough)."""
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         result: dict[str, Any] = {"changed": False, "enough": True}
-        arguments, memory, claim = _arguments.validate(self, ARGUMENT_SPEC), _memory.read(), _folder.of_this_run().claim()
-        if (arguments["provisional"] and memory.is_outdated) or (claim and memory.heard_for == claim.run and not arguments["again"]):
+        arguments = _arguments.validate(self, ARGUMENT_SPEC)
+        memory = _memory.read()
+        claim = _folder.of_this_run().claim()
+        if arguments["provisional"] and memory.is_outdated:
             return result
-        host, hosts = arguments["host"], list(_run_plan.load().cluster.witnesses)
+        if claim and memory.heard_for == claim.run and not arguments["again"]:
+            return result
+
+        host = arguments["host"]
+        hosts = list(_run_plan.load().cluster.witnesses)
         try:
-            hearing = _so_far(memory, arguments, task_vars, begins=host == hosts[0])
+            validation = _load_validation(memory, arguments, task_vars, is_first_host=host == hosts[0])
         except (_local.LocalError, _record.RecordError) as error:
             return {**result, "failed": True, "msg": f"Nothing was changed. {error}"}
-        if hearing.needs(host):
-            cause = memory.silent.get(host)
-            said = _testimony.Testimony(host, silence=cause) if cause else self._ask(hearing.topology, arguments, task_vars)
-            hearing = dataclasses.replace(hearing, heard=[*hearing.heard, said])
+        if validation.needs_report(host):
+            if memory.silent.get(host):
+                report = _host_report.HostReport(host, error=memory.silent[host])
+            else:
+                report = self._fetch_report(validation.topology, arguments, task_vars)
+            validation = dataclasses.replace(validation, reports=[*validation.reports, report])
         with _memory.changing() as memory:
-            memory.heard = [dataclasses.asdict(one) for one in hearing.heard]
-        if any(map(hearing.needs, hosts[hosts.index(host) + 1 :])):
-            return {**result, "enough": False}
-        verdict = hearing.verdict(arguments["purpose"], older_keys=arguments["older_keys"])
-        if verdict.refusals:
-            report, topology = _hearing.report(verdict.refusals), hearing.topology
-            advised = _awx.with_advice(report, task_vars, folder=topology["inventory_directory"])
-            return {**result, "failed": True, "msg": report if topology["remote"] else advised}
-        with _memory.changing() as memory:
-            memory.heard_for, memory.masters = claim.run if claim else "", list(verdict.masters)
-            memory.checked, memory.is_new = verdict.is_current, verdict.is_new
-            memory.outdated = [{**vars(one), "kind": one.kind.name} for one in verdict.accepted if one.kind != Kind.NO_WITNESS]
-            doubts = _version_record.follow_witnesses(hearing.topology, memory, restores=arguments["purpose"] == "restore")
-        # Other playbooks install nothing, or stop without a master.
-        warnings = [*_warnings(verdict, purpose=arguments["purpose"]), *(doubts if arguments["purpose"] in ("change", "restore") else ())]
-        return {**result, "warnings": warnings} if warnings else result
+            memory.heard = [dataclasses.asdict(report) for report in validation.reports]
 
-    def _ask(self, topology: Topology, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> _testimony.Testimony:
-        all_nodes = arguments["all_nodes"] or (_awx.is_job(task_vars) and arguments["purpose"] not in ("report", "use"))
-        host, question = arguments["host"], _testimony.question(topology, all_nodes=all_nodes)
+        remaining_hosts = hosts[hosts.index(host) + 1 :]
+        if any(validation.needs_report(name) for name in remaining_hosts):
+            return {**result, "enough": False}
+        run_id = claim.run if claim else ""
+        return {**result, **_conclude(validation, arguments, task_vars, run_id=run_id)}
+
+    def _fetch_report(
+        self, topology: Topology, arguments: Mapping[str, Any], task_vars: dict[str, Any]
+    ) -> _host_report.HostReport:
+        """Run the module on the host. A failure becomes a report with an error."""
+        host = arguments["host"]
+        changes_cluster = arguments["purpose"] not in ("report", "use")
+        all_nodes = arguments["all_nodes"] or (_awx.is_job(task_vars) and changes_cluster)
+        question = _host_report.build_question(topology, all_nodes=all_nodes)
         try:
             with _host_action.limit_time(ANSWER_SECONDS):
                 answer = self._execute_module(module_args={"question": question}, task_vars=task_vars)
@@ -92,19 +96,25 @@ class ActionModule(_host_action.HostAction):
         except (AnsibleError, OSError) as error:
             answer = {"failed": True, "msg": str(error)}
         if answer.get("failed"):
-            return _testimony.Testimony(host, silence=one_line(str(answer.get("msg") or "")) or "it is unreachable")
-        said = _testimony.parse(host, plain(answer.get("testimony")))
-        return said if all_nodes else dataclasses.replace(said, nodes=())
+            message = one_line(str(answer.get("msg") or ""))
+            return _host_report.HostReport(host, error=message or "it is unreachable")
+        report = _host_report.parse(host, plain(answer.get("testimony")))
+        return report if all_nodes else dataclasses.replace(report, nodes=())
 
 
-def _so_far(memory: _memory.Memory, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, begins: bool) -> _hearing.Hearing:
-    return _hearing.Hearing(
-        topology=_cluster_topology.copy_of(task_vars),
-        keys=_checkout.Keys(**memory.keys),
-        heard=[] if begins else [_testimony.of_data(one) for one in memory.heard],
-        # The stages are those from before the run.
+def _load_validation(
+    memory: _memory.Memory, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, is_first_host: bool
+) -> _validation.CheckoutValidation:
+    """Return the validation with the reports of the earlier hosts of the loop."""
+    topology = _cluster_topology.copy_of(task_vars)
+    token_record = _files.read(topology["directory"], _tokens.FILE)
+    return _validation.CheckoutValidation(
+        topology=topology,
+        pki=_pki_summary.PkiSummary(**memory.keys),
+        reports=[] if is_first_host else [_host_report.from_dict(report) for report in memory.heard],
+        # The recorded stages are those from before the run, so they do not count when it asks again.
         stages={} if arguments["again"] else memory.found.rotation["stages"],
-        tokens=_tokens.parse(_files.read(_cluster_topology.of(task_vars)["directory"], _tokens.FILE)),
+        tokens=_tokens.parse(token_record),
         unverified=memory.unverified,
         silent=list(memory.silent),
         leaving=arguments["leaving"],
@@ -114,10 +124,44 @@ def _so_far(memory: _memory.Memory, arguments: Mapping[str, Any], task_vars: Map
     )
 
 
-def _warnings(verdict: _hearing.Verdict, *, purpose: str) -> list[str]:
-    kinds, outcome = OUTCOMES.get(purpose, ((), ""))
-    found = [f"{one.what}. {outcome}" for one in verdict.accepted if one.kind in kinds]
-    found += [
-        f"{one.what}, so the run leaves them as they are. {one.remedy}." for one in verdict.accepted if one.kind == Kind.ABSENT_WORKER
-    ]
-    return found
+def _conclude(
+    validation: _validation.CheckoutValidation,
+    arguments: Mapping[str, Any],
+    task_vars: Mapping[str, Any],
+    *,
+    run_id: str,
+) -> dict[str, Any]:
+    """Decide, and store the outcome for later tasks. Return the failure or the warnings of this task."""
+    purpose = arguments["purpose"]
+    topology = validation.topology
+    outcome = validation.decide(purpose, older_keys=arguments["older_keys"])
+    if outcome.refusals:
+        message = _validation.format_refusals(outcome.refusals)
+        if not topology["remote"]:
+            message = _awx.with_advice(message, task_vars, folder=topology["inventory_directory"])
+        return {"failed": True, "msg": message}
+
+    findings = [finding for finding in outcome.accepted if finding.kind != Kind.NO_WITNESS]
+    with _memory.changing() as memory:
+        memory.heard_for = run_id
+        memory.masters = list(outcome.masters)
+        memory.checked = outcome.is_current
+        memory.is_new = outcome.is_new
+        memory.outdated = [{**vars(finding), "kind": finding.kind.name} for finding in findings]
+        version_warnings = _version_record.follow_witnesses(topology, memory, restores=purpose == "restore")
+    warnings = _build_warnings(outcome, purpose=purpose)
+    # Other playbooks install nothing, or stop without a master.
+    if purpose in ("change", "restore"):
+        warnings.extend(version_warnings)
+    return {"warnings": warnings} if warnings else {}
+
+
+def _build_warnings(outcome: _validation.ValidationResult, *, purpose: str) -> list[str]:
+    kinds, consequence = WARNINGS_BY_PURPOSE.get(purpose, ((), ""))
+    warnings = [f"{finding.what}. {consequence}" for finding in outcome.accepted if finding.kind in kinds]
+    warnings.extend(
+        f"{finding.what}, so the run leaves them as they are. {finding.remedy}."
+        for finding in outcome.accepted
+        if finding.kind == Kind.ABSENT_WORKER
+    )
+    return warnings

@@ -125,7 +125,7 @@ LIST_SECONDS = 30
 
 
 def testify(question: Mapping[str, Any]) -> dict[str, Any]:
-    """The answer to a question of C(plugin_utils/_witness/_testimony.py). Of files with secrets it has only digests and the names of keys."""
+    """The answer to a question of C(plugin_utils/_witness/_host_report.py). Of files with secrets it has only digests and the names of keys."""
     records = _components_observe.read_records()
     secrets = {path: content for path in question["digests"] if (content := _files.read_file(path))}
     is_master, server = "kube-apiserver" in records, f"https://127.0.0.1:{question['port']}"

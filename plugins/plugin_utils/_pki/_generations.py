@@ -5,7 +5,7 @@
 
 A rotation gives a CA or key its next generation, and keeps a trace of the former one. A file that cannot be read proves nothing.
 
-C(_witness/_checkout.py) compares pki with hosts instead, by the IDs that hosts know. Those differ: an encryption key counts here by its secret,
+C(_witness/_pki_summary.py) compares pki with hosts instead, by the IDs that hosts know. Those differ: an encryption key counts here by its secret,
 and there by its name. The remote stores these IDs and the records those, so neither can change.
 """
 

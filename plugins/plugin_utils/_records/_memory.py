@@ -17,7 +17,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _checkout
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _pki_summary
 
 
 @dataclasses.dataclass
@@ -31,8 +31,8 @@ class Memory:
         unverified: the hosts that have returned another document.
         silent: why a host has not answered.
         is_outdated: whether records have changed since the topology was computed.
-        keys: what pki has, see C(_witness/_checkout.py).
-        heard: what witnesses have said, see C(_witness/_testimony.py).
+        keys: what pki has, see C(_witness/_pki_summary.py).
+        heard: what witnesses have said, see C(_witness/_host_report.py).
         heard_for: the ID of the claim under which they were heard.
         masters: those among them that can act for the run.
         outdated: what they have said against the checkout, although the run goes on. See C(_witness/_finding.py).
@@ -61,7 +61,7 @@ class Memory:
     @property
     def stages(self) -> Mapping[str, Any]:
         """The unfinished rotations of pki. They count for the cluster only if pki was checked."""
-        return _checkout.Keys(**self.keys).stages
+        return _pki_summary.PkiSummary(**self.keys).stages
 
     def signed(self) -> str:
         """The document for the hosts. A control node with the former key has to learn that it is being replaced, so that key signs until then."""
@@ -76,7 +76,7 @@ def secrets_of(store: _authority.AuthorityStore) -> list[str]:
 def follow(store: _authority.AuthorityStore) -> None:
     """Note what the run itself has changed in pki. The CAs of a new cluster are current from now on."""
     with changing() as memory:
-        memory.secrets, memory.keys = secrets_of(store), dataclasses.asdict(_checkout.keys(store))
+        memory.secrets, memory.keys = secrets_of(store), dataclasses.asdict(_pki_summary.summarize(store))
         memory.checked |= memory.is_new
 
 

@@ -34,7 +34,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
     ssh,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Kind
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._hearing import KEY_KINDS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._validation import KEY_KINDS
 
 NEARLY_ALL = 0.8
 HOST_KINDS = (Kind.RUNNING_HOST, Kind.DEAD_HOST, Kind.OTHER_KIND)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: one way in which a checkout differs from its cluster."""
+"""Private to quorate.kubernetes: the ways in which a checkout can differ from its cluster."""
 
 from __future__ import annotations
 
@@ -10,28 +10,28 @@ import enum
 
 
 class Kind(enum.Enum):
-    """The purpose of a run decides which kinds stop it."""
+    """The category of a finding. The purpose of a run decides which kinds stop it."""
 
-    OTHER_AUTHORITIES = enum.auto()
+    OTHER_AUTHORITIES = enum.auto()  # The hosts have certificates of CAs that pki does not know.
     MISSING_KEYS = enum.auto()
-    OLDER_KEYS = enum.auto()
-    NEWER_KEYS = enum.auto()
+    OLDER_KEYS = enum.auto()  # pki is older than the cluster.
+    NEWER_KEYS = enum.auto()  # The cluster was restored with older keys than those in pki.
     OTHER_POOL_KEYS = enum.auto()
-    OLDER_TOKEN = enum.auto()
-    RUNNING_HOST = enum.auto()  # that the inventory lacks, or has at another address
-    DEAD_HOST = enum.auto()
-    OTHER_KIND = enum.auto()  # the inventory has the host, but not as a master or member
-    ABSENT_WORKER = enum.auto()  # that the inventory of an AWX job lacks
-    NO_WITNESS = enum.auto()
-    SLICE = enum.auto()
+    OLDER_TOKEN = enum.auto()  # The inventory has an outdated token_version for a pool.
+    RUNNING_HOST = enum.auto()  # The inventory lacks a running host, or has it at another address.
+    DEAD_HOST = enum.auto()  # The inventory lacks a master or member that does not answer.
+    OTHER_KIND = enum.auto()  # The inventory has the host, but not as a master or member.
+    ABSENT_WORKER = enum.auto()  # The inventory of an AWX job lacks a worker.
+    NO_WITNESS = enum.auto()  # No master can confirm the checkout.
+    SLICE = enum.auto()  # The run is a slice of an AWX job.
     HALF_ADOPTED = enum.auto()
-    ON_TRIAL = enum.auto()  # adopted, with a way back
+    ON_TRIAL = enum.auto()  # The cluster is adopted, and can still be given back to kubeadm.
     UNFINISHED_ADOPTION = enum.auto()
 
 
 @dataclasses.dataclass(frozen=True)
 class Finding:
-    """Both texts are sentences without their last full stop."""
+    """A difference, and what the user can do about it. Both texts are sentences without their last full stop."""
 
     kind: Kind
     what: str

@@ -1,14 +1,16 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds out that pki_directory is incomplete, or a copy from before a rotation or from the middle of one.
+"""Private to quorate.kubernetes: detects a pki_directory that is incomplete or outdated.
 
-A run with it would bring back CAs, keys and tokens that were dropped, and could make Secrets unreadable.
+It may be a copy from before a rotation, or from the middle of one. A run with it would bring back CAs, keys and tokens
+that were dropped, and could make Secrets unreadable.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from typing import NamedTuple
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model import POOLS
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
@@ -16,98 +18,177 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topolo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _tokens
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets, _rotation, _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._checkout import Keys
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Finding, Kind
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._testimony import Testimony
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._host_report import HostReport
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._pki_summary import PkiSummary
 
-UPDATE = "Update your copy of the directory from Git, from the person who ran the last rotation, or from the newest backup archive"
+UPDATE_PKI = (
+    "Update your copy of the directory from Git, from the person who ran the last rotation, "
+    "or from the newest backup archive"
+)
+
+MESSAGES = {
+    Kind.OTHER_AUTHORITIES: (
+        "The certificates of {hosts} are of other CAs than those in {pki}: {reasons}",
+        f"Set pki_directory to the directory with their CAs. After a rotation: {UPDATE_PKI}. "
+        "To use a host for another cluster, reset it first",
+    ),
+    Kind.MISSING_KEYS: (
+        "{pki} lacks {reasons}, which is in use on {hosts}",
+        "Restore it from a backup: without it, the API servers cannot decrypt Secrets or verify tokens",
+    ),
+    Kind.OLDER_KEYS: ("{pki} is older than the cluster: on {hosts}, {reasons}", UPDATE_PKI),
+    Kind.NEWER_KEYS: (
+        "The cluster has gone back to older keys than those in {pki}: on {hosts}, {reasons}",
+        "Use the directory with which it was restored. To return to these newer keys, run restore with this directory",
+    ),
+    Kind.OTHER_POOL_KEYS: (
+        "{pki}/{reasons} lacks the CA or the token key of {hosts}, so the pools would be cut off",
+        f"{UPDATE_PKI}. If it is lost, delete {_pool_secrets.RECORD} on all masters, run site, "
+        "and replace the machines",
+    ),
+}
+"""The template of the message and the remedy for each kind of difference, in the order in which they are shown."""
 
 
-def of_masters(keys: Keys, masters: Sequence[Testimony]) -> Iterator[Finding]:
-    """What most masters say against the directory. If only some differ, they are the outdated ones, and the run repairs them."""
-    said = {master.host: found for master in masters if (found := list(differences(keys, master)))}
-    if 2 * len(said) <= len(masters):
+class Difference(NamedTuple):
+    """One way in which a host differs from pki. The reason is inserted into the message of its kind."""
+
+    kind: Kind
+    reason: str
+
+
+def check_hosts(pki: PkiSummary, reports: Sequence[HostReport]) -> Iterator[Finding]:
+    """Report how pki differs from most hosts. If only some differ, they are outdated, and the run repairs them."""
+    differing_hosts = set()
+    differences = []
+    for report in reports:
+        host_differences = list(find_differences(pki, report))
+        if host_differences:
+            differing_hosts.add(report.host)
+            differences.extend(host_differences)
+    if 2 * len(differing_hosts) <= len(reports):
         return
-    for kind, (what, remedy) in _WORDS.items():
-        if reasons := dict.fromkeys(reason for found in said.values() for own, reason in found if own == kind):
-            yield Finding(kind, what.format(pki=keys.directory, hosts=show_hosts(said), reasons=" and ".join(reasons)), remedy)
+    for kind, (template, remedy) in MESSAGES.items():
+        reasons = dict.fromkeys(difference.reason for difference in differences if difference.kind == kind)
+        if reasons:
+            what = template.format(pki=pki.directory, hosts=show_hosts(differing_hosts), reasons=" and ".join(reasons))
+            yield Finding(kind, what, remedy)
 
 
-def differences(keys: Keys, master: Testimony) -> Iterator[tuple[Kind, str]]:
-    for authority, pem in master.certificates.items():
-        content = _x509.read_content(pem, _x509.read_bundle(keys.authorities[authority]) if authority in keys.authorities else ())
-        if content and not content.issuer:
-            yield Kind.OTHER_AUTHORITIES, authority
-    yield from _of_signing_key(keys, master)
-    yield from _of_encryption_key(keys, master)
-    yield from _of_pools(keys, master)
-    for name, rotation in keys.stages.items():
-        old = set(keys.trusted.get(name, ())).intersection(keys.generations.get(name, ())) - {rotation["new"]}
-        accepted = master.trusted.get(name, ())
-        if rotation["stage"] != _rotation.DROP and old and rotation["new"] in accepted and old.isdisjoint(accepted):
-            yield Kind.OLDER_KEYS, f"the rotation of {name} is finished"
+def find_differences(pki: PkiSummary, report: HostReport) -> Iterator[Difference]:
+    """Compare pki with the CAs and keys of one host."""
+    yield from _compare_cas(pki, report)
+    yield from _compare_signing_key(pki, report)
+    yield from _compare_encryption_key(pki, report)
+    yield from _compare_pool_keys(pki, report)
+    yield from _compare_rotations(pki, report)
 
 
-def _of_signing_key(keys: Keys, master: Testimony) -> Iterator[tuple[Kind, str]]:
-    if master.signing and not keys.signing:
-        yield Kind.MISSING_KEYS, _authority.SIGNING_KEY
-    elif master.signing and master.signing not in keys.signing:
-        yield Kind.OLDER_KEYS, "another key signs tokens"
+def _compare_cas(pki: PkiSummary, report: HostReport) -> Iterator[Difference]:
+    for ca, pem in report.certificates.items():
+        issuers = _x509.read_bundle(pki.ca_certificates[ca]) if ca in pki.ca_certificates else ()
+        certificate = _x509.read_content(pem, issuers)
+        if certificate and not certificate.issuer:
+            yield Difference(Kind.OTHER_AUTHORITIES, ca)
 
 
-def _of_encryption_key(keys: Keys, master: Testimony) -> Iterator[tuple[Kind, str]]:
-    name = _rotation.ENCRYPTION
-    own, key = keys.trusted.get(name, ()), next(iter(master.trusted.get(name, ())), "")
-    # After the stage add the directory knows the new key, but does not use it.
-    unused = own[1:] if keys.stages.get(name, {}).get("stage") == _rotation.ADD else ()
-    if key and not own:
-        yield Kind.MISSING_KEYS, _authority.ENCRYPTION_KEYS
-    elif key and (key in unused or key not in keys.generations[name]):
-        yield Kind.OLDER_KEYS, "another key encrypts Secrets"
-    elif key and key not in own:
-        yield Kind.NEWER_KEYS, "a key that it has dropped encrypts Secrets"
-
-
-def _of_pools(keys: Keys, master: Testimony) -> Iterator[tuple[Kind, str]]:
-    if not master.pools:
+def _compare_signing_key(pki: PkiSummary, report: HostReport) -> Iterator[Difference]:
+    if not report.signing_key:
         return
-    signs, *former = [_x509.fingerprint(one) for one in _x509.read_bundle(keys.authorities[POOLS])] if POOLS in keys.authorities else [""]
+    if not pki.signing_keys:
+        yield Difference(Kind.MISSING_KEYS, _authority.SIGNING_KEY)
+    elif report.signing_key not in pki.signing_keys:
+        yield Difference(Kind.OLDER_KEYS, "another key signs tokens")
+
+
+def _compare_encryption_key(pki: PkiSummary, report: HostReport) -> Iterator[Difference]:
+    host_keys = report.trusted.get(_rotation.ENCRYPTION)
+    active_key = host_keys[0] if host_keys else ""
+    if not active_key:
+        return
+    local_keys = pki.trusted.get(_rotation.ENCRYPTION, ())
+    stage = pki.stages.get(_rotation.ENCRYPTION, {}).get("stage")
+    # After the stage add, the directory knows the new key, but does not use it yet.
+    is_only_added = stage == _rotation.ADD and active_key in local_keys[1:]
+    if not local_keys:
+        yield Difference(Kind.MISSING_KEYS, _authority.ENCRYPTION_KEYS)
+    elif is_only_added or active_key not in pki.generations[_rotation.ENCRYPTION]:
+        yield Difference(Kind.OLDER_KEYS, "another key encrypts Secrets")
+    elif active_key not in local_keys:
+        yield Difference(Kind.NEWER_KEYS, "a key that it has dropped encrypts Secrets")
+
+
+def _compare_pool_keys(pki: PkiSummary, report: HostReport) -> Iterator[Difference]:
+    if not report.pools:
+        return
+    if not _has_pool_ca(pki, trusted=report.pools["trusted"]) or pki.token_key != report.pools["token_key"]:
+        yield Difference(Kind.OTHER_POOL_KEYS, POOLS)
+
+
+def _has_pool_ca(pki: PkiSummary, *, trusted: Sequence[str]) -> bool:
+    if POOLS not in pki.ca_certificates:
+        return False
+    certificates = _x509.read_bundle(pki.ca_certificates[POOLS])
+    current, *former = [_x509.fingerprint(certificate) for certificate in certificates]
     # The replacement of an expired CA signs before masters trust it.
-    knows = signs and (signs in master.pools["trusted"] or set(former).issuperset(master.pools["trusted"]))
-    if not knows or keys.token_key != master.pools["token_key"]:
-        yield Kind.OTHER_POOL_KEYS, POOLS
+    return current in trusted or set(former).issuperset(trusted)
 
 
-def of_records(keys: Keys, recorded: Mapping[str, Mapping[str, str]]) -> Iterator[Finding]:
-    """Stages of rotations that the cluster has recorded, and that the directory has not reached. Hosts may not show them yet."""
-    for name, one in recorded.items():
-        only_added = one["stage"] != _rotation.ADD and keys.stages.get(name) == {**one, "stage": _rotation.ADD}
-        if only_added or one["new"] not in keys.generations.get(name, ()):
+def _compare_rotations(pki: PkiSummary, report: HostReport) -> Iterator[Difference]:
+    """Find rotations that are unfinished in pki, although the host has already dropped the old CA or key."""
+    for name, rotation in pki.stages.items():
+        if rotation["stage"] == _rotation.DROP:
+            continue
+        old_ids = set(pki.trusted.get(name, ())) & set(pki.generations.get(name, ()))
+        old_ids.discard(rotation["new"])
+        host_ids = report.trusted.get(name, ())
+        if old_ids and rotation["new"] in host_ids and old_ids.isdisjoint(host_ids):
+            yield Difference(Kind.OLDER_KEYS, f"the rotation of {name} is finished")
+
+
+def check_rotations(pki: PkiSummary, recorded: Mapping[str, Mapping[str, str]]) -> Iterator[Finding]:
+    """Report stages that the cluster has recorded and pki has not reached. The hosts may not show them yet."""
+    for name, rotation in recorded.items():
+        stage = rotation["stage"]
+        is_only_added = stage != _rotation.ADD and pki.stages.get(name) == {**rotation, "stage": _rotation.ADD}
+        if is_only_added or rotation["new"] not in pki.generations.get(name, ()):
             yield Finding(
                 Kind.OLDER_KEYS,
-                f"{keys.directory} is older than the cluster: the rotation of {name} is at the stage {one['stage']}",
-                f"Restore the directory from the control node that ran this rotation. If it is lost, delete {_claim.RECORDS} on all masters and etcd members",
+                f"{pki.directory} is older than the cluster: the rotation of {name} is at the stage {stage}",
+                "Restore the directory from the control node that ran this rotation. "
+                f"If it is lost, delete {_claim.RECORDS} on all masters and etcd members",
             )
 
 
-def of_foreign_records(keys: Keys, hosts: Sequence[str]) -> Finding:
-    """All that tells of the keys while no master has an API server."""
-    what = f"{keys.directory} is older than the cluster: another key has signed the records on {show_hosts(hosts)}"
-    return Finding(Kind.OLDER_KEYS, what, f"{UPDATE}. If this directory is the right one, delete {_claim.RECORDS} there")
-
-
-def of_remote(keys: Keys, remote: str) -> Finding:
-    """A restore with older keys has left them in the directory, and no API server runs with them."""
+def describe_foreign_records(pki: PkiSummary, hosts: Sequence[str]) -> Finding:
+    """Return the finding for hosts whose records were signed with a key that pki lacks."""
     return Finding(
-        Kind.OLDER_KEYS, f"{keys.directory} has older keys than {remote}", "Move the directory away. The next run fetches the newer keys"
+        Kind.OLDER_KEYS,
+        f"{pki.directory} is older than the cluster: another key has signed the records on {show_hosts(hosts)}",
+        f"{UPDATE_PKI}. If this directory is the right one, delete {_claim.RECORDS} there",
     )
 
 
-def of_tokens(pools: Mapping[str, Pool], masters: Sequence[Testimony], *, recorded: Mapping[str, int]) -> Iterator[Finding]:
-    """Pools whose replaced or deleted token the inventory would make valid again."""
+def describe_newer_storage(pki: PkiSummary, storage_path: str) -> Finding:
+    """Return the finding for older keys that a restore has left in pki, although no API server runs with them."""
+    return Finding(
+        Kind.OLDER_KEYS,
+        f"{pki.directory} has older keys than {storage_path}",
+        "Move the directory away. The next run fetches the newer keys",
+    )
+
+
+def check_token_versions(
+    pools: Mapping[str, Pool], masters: Sequence[HostReport], *, recorded: Mapping[str, int]
+) -> Iterator[Finding]:
+    """Report pools whose replaced or deleted token the inventory would make valid again."""
     for name, pool in pools.items():
-        known = [(one.pools.get("token_versions", {}).get(name, 0), f"on {one.host}") for one in masters]
-        version, where = max([*known, (recorded.get(name, 0), f"in {_tokens.FILE}")])
+        known_versions = [(recorded.get(name, 0), f"in {_tokens.FILE}")]
+        for master in masters:
+            master_versions = master.pools.get("token_versions", {})
+            known_versions.append((master_versions.get(name, 0), f"on {master.host}"))
+        version, where = max(known_versions)
         if pool["token_version"] < version:
             yield Finding(
                 Kind.OLDER_TOKEN,
@@ -115,24 +196,3 @@ def of_tokens(pools: Mapping[str, Pool], masters: Sequence[Testimony], *, record
                 "A token that was replaced or deleted would be valid again",
                 f"Your inventory may be outdated. Set token_version to {version}, unless the pool is to stay deleted",
             )
-
-
-_WORDS = {
-    Kind.OTHER_AUTHORITIES: (
-        "The certificates of {hosts} are of other CAs than those in {pki}: {reasons}",
-        f"Set pki_directory to the directory with their CAs. After a rotation: {UPDATE}. To use a host for another cluster, reset it first",
-    ),
-    Kind.MISSING_KEYS: (
-        "{pki} lacks {reasons}, which is in use on {hosts}",
-        "Restore it from a backup: without it, the API servers cannot decrypt Secrets or verify tokens",
-    ),
-    Kind.OLDER_KEYS: ("{pki} is older than the cluster: on {hosts}, {reasons}", UPDATE),
-    Kind.NEWER_KEYS: (
-        "The cluster has gone back to older keys than those in {pki}: on {hosts}, {reasons}",
-        "Use the directory with which it was restored. To return to these newer keys, run restore with this directory",
-    ),
-    Kind.OTHER_POOL_KEYS: (
-        "{pki}/{reasons} lacks the CA or the token key of {hosts}, so the pools would be cut off",
-        f"{UPDATE}. If it is lost, delete {_pool_secrets.RECORD} on all masters, run site, and replace the machines",
-    ),
-}

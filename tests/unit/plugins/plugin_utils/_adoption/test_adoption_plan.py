@@ -125,4 +125,4 @@ def test_last_step_goes_on_without_a_lost_master_and_reaches_it_later():
     ],
 )
 def test_witness_tells_of_the_earliest_stage(records, kinds):
-    assert [one.kind for one in _adoption_findings.of_records(records)] == kinds
+    assert [one.kind for one in _adoption_findings.check_adoption(records)] == kinds

@@ -32,7 +32,7 @@ def rotate(folder, name):
 
 
 def kinds(folder, said):
-    return [one.kind for one in _key_findings.of_masters(keys(folder), said)]
+    return [one.kind for one in _key_findings.check_hosts(keys(folder), said)]
 
 
 @pytest.mark.parametrize("name", _rotation.NAMES)
@@ -63,7 +63,7 @@ def test_each_copy_from_before_the_end_of_a_rotation_is_refused(pki, tmp_path, n
 def test_finding_says_what_differs(pki, tmp_path, name, kind, words):
     shutil.copytree(pki, tmp_path / "copy")
     rotate(pki, name)
-    (found,) = _key_findings.of_masters(keys(tmp_path / "copy"), masters(pki))
+    (found,) = _key_findings.check_hosts(keys(tmp_path / "copy"), masters(pki))
     assert (found.kind, words in found.what) == (kind, True), found
 
 
@@ -143,15 +143,15 @@ def test_stage_that_only_the_records_show_is_found(pki, tmp_path, name):
         rotation(pki).carry_out([name], stage)
         [new] = set(keys(pki).trusted[name]) - set(keys(tmp_path / _rotation.ADD).trusted[name])
         recorded = {name: {"stage": stage, "new": new}}
-        assert (keys(pki).stages, list(_key_findings.of_records(keys(pki), recorded))) == (recorded, [])
-        (found,) = _key_findings.of_records(keys(tmp_path / stage), recorded)
+        assert (keys(pki).stages, list(_key_findings.check_rotations(keys(pki), recorded))) == (recorded, [])
+        (found,) = _key_findings.check_rotations(keys(tmp_path / stage), recorded)
         assert f"the rotation of {name} is at the stage {stage}" in found.what
 
 
 @pytest.mark.parametrize(("version", "refused"), [(1, True), (2, False), (3, False)])
 def test_one_master_with_a_later_token_is_enough(pki, version, refused):
     first, second = masters(pki, ["m1", "m2"])
-    found = _key_findings.of_tokens({"web": {"token_version": version}}, [dataclasses.replace(first, pools={}), second], recorded={})
+    found = _key_findings.check_token_versions({"web": {"token_version": version}}, [dataclasses.replace(first, pools={}), second], recorded={})
     assert ["Set token_version to 2" in one.remedy for one in found] == [True] * refused
 
 
@@ -159,4 +159,4 @@ def test_one_master_with_a_later_token_is_enough(pki, version, refused):
 def test_record_of_tokens_needs_no_master(version, refused):
     record = _tokens.raised(_tokens.raised("", {"web": 3, "db": 1}), {"web": 2})
     assert _tokens.parse(record) == {"web": 3}
-    assert any(_key_findings.of_tokens({"web": {"token_version": version}}, [], recorded=_tokens.parse(record))) == refused
+    assert any(_key_findings.check_token_versions({"web": {"token_version": version}}, [], recorded=_tokens.parse(record))) == refused

@@ -7,7 +7,7 @@ import dataclasses
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets, _rotation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _checkout, _hearing, _testimony
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _host_report, _pki_summary, _validation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Kind
 from tests import observations
 
@@ -35,7 +35,7 @@ def world(tmp_path_factory):
     return {**old, "keys": keys(folder), "master": answer(folder)}
 
 
-def hear(answers, own_keys, *, masters=tuple(MASTERS), etcd=None, workers=("w1",), spares=(), expelled=(), replaced=None, **options):
+def validate(answers, own_keys, *, masters=tuple(MASTERS), etcd=None, workers=("w1",), spares=(), expelled=(), replaced=None, **options):
     """Ask as the action does."""
     names = list(dict.fromkeys([*masters, *(etcd or masters), *workers]))
     topology = {
@@ -49,42 +49,42 @@ def hear(answers, own_keys, *, masters=tuple(MASTERS), etcd=None, workers=("w1",
         "etcd_replaced": replaced or {},
         "pools": {},
     }
-    hearing = _hearing.Hearing(topology, own_keys, **options)
+    validation = _validation.CheckoutValidation(topology, own_keys, **options)
     for name in names:
-        if hearing.needs(name):
+        if validation.needs_report(name):
             said = answers.get(name, EMPTY)
-            one = _testimony.Testimony(name, silence="it is down") if said is DEAD else _testimony.parse(name, said)
-            hearing = dataclasses.replace(hearing, heard=[*hearing.heard, _testimony.of_data(dataclasses.asdict(one))])
-    return hearing
+            one = _host_report.HostReport(name, error="it is down") if said is DEAD else _host_report.parse(name, said)
+            validation = dataclasses.replace(validation, reports=[*validation.reports, _host_report.from_dict(dataclasses.asdict(one))])
+    return validation
 
 
-def asked(hearing):
-    return [one.host for one in hearing.heard]
+def asked(validation):
+    return [one.host for one in validation.reports]
 
 
-def refused(hearing, purpose="change", **options):
-    return [one.kind for one in hearing.verdict(purpose, **options).refusals]
+def refused(validation, purpose="change", **options):
+    return [one.kind for one in validation.decide(purpose, **options).refusals]
 
 
-def stopped(hearing):
+def stopped(validation):
     """Without an adoption, adopt and upkeep have to be stopped by the same as change."""
-    assert refused(hearing, "adopt") == refused(hearing, "upkeep") == refused(hearing, "change")
-    return [purpose for purpose in sorted(_hearing.ACCEPTED.keys() - {"adopt", "upkeep"}) if refused(hearing, purpose)]
+    assert refused(validation, "adopt") == refused(validation, "upkeep") == refused(validation, "change")
+    return [purpose for purpose in sorted(_validation.ACCEPTED_BY_PURPOSE.keys() - {"adopt", "upkeep"}) if refused(validation, purpose)]
 
 
 def test_healthy_cluster_has_one_witness(world):
-    hearing = hear(dict.fromkeys(MASTERS, world["master"]), world["keys"])
-    verdict = hearing.verdict("change")
-    assert (asked(hearing), stopped(hearing), verdict.is_current, verdict.masters) == (["m1"], [], True, ["m1"])
+    validation = validate(dict.fromkeys(MASTERS, world["master"]), world["keys"])
+    verdict = validation.decide("change")
+    assert (asked(validation), stopped(validation), verdict.is_current, verdict.masters) == (["m1"], [], True, ["m1"])
 
 
 def test_external_etcd_adds_one_member(world):
     member = {**EMPTY, "components": ["etcd"], "members": peers()}
     master = {**world["master"], "members": None}
     answers = {**dict.fromkeys(MASTERS, master), **dict.fromkeys(MEMBERS, member)}
-    assert asked(hear(answers, world["keys"], etcd=MEMBERS)) == ["m1", "e1"]
+    assert asked(validate(answers, world["keys"], etcd=MEMBERS)) == ["m1", "e1"]
     lacking = {**member, "members": peers("e3")}
-    assert refused(hear({**answers, "e1": lacking, "e2": lacking}, world["keys"], etcd=["e1", "e2"])) == [Kind.RUNNING_HOST]
+    assert refused(validate({**answers, "e1": lacking, "e2": lacking}, world["keys"], etcd=["e1", "e2"])) == [Kind.RUNNING_HOST]
 
 
 @pytest.mark.parametrize(
@@ -94,55 +94,55 @@ def test_external_etcd_adds_one_member(world):
         {"masters": peers("s1"), "nodes": ["s1"], "endpoints": peers("s1")["others"]},
         {"contents": {_pool_secrets.RECORD: '{"token_versions": {"a": 1e999}}'}},
         {"contents": {_pool_secrets.RECORD: "[" * 200_000}},
-        {"components": ["x" * _testimony.LARGEST]},
+        {"components": ["x" * _host_report.LARGEST]},
     ],
     ids=["members", "masters and nodes", "a huge number", "deep nesting", "a long answer"],
 )
 def test_one_host_of_etcd_stops_no_run(world, said):
     master, member = {**world["master"], "members": None, "masters": peers(is_current=False)}, {**EMPTY, "members": peers()}
-    hearing = hear({**dict.fromkeys(MASTERS, master), "e1": {**member, **said}, "e2": member}, world["keys"], etcd=MEMBERS)
-    assert stopped(hearing) == []
-    assert len(str(hearing.heard)) < _testimony.LARGEST
+    validation = validate({**dict.fromkeys(MASTERS, master), "e1": {**member, **said}, "e2": member}, world["keys"], etcd=MEMBERS)
+    assert stopped(validation) == []
+    assert len(str(validation.reports)) < _host_report.LARGEST
 
 
 def test_api_server_tells_of_members_if_those_of_the_inventory_do_not_answer(world):
     master = {**world["master"], "members": None, "endpoints": peers("e2")["others"]}
-    assert refused(hear({"m1": master}, world["keys"], etcd=["e1"])) == [Kind.RUNNING_HOST]
+    assert refused(validate({"m1": master}, world["keys"], etcd=["e1"])) == [Kind.RUNNING_HOST]
 
 
 def test_etcd_that_has_outlived_its_masters_tells_of_the_keys(world, tmp_path):
     def member(said):
-        contents = {_testimony.MEMBER_CERTIFICATE: said["contents"][_testimony.CERTIFICATES["etcd"]]}
+        contents = {_host_report.MEMBER_CERTIFICATE: said["contents"][_host_report.CERTIFICATES["etcd"]]}
         return dict.fromkeys(MEMBERS, {**EMPTY, "components": ["etcd"], "members": peers(), "contents": contents})  # noqa: RUF024
 
     answers, options = member(world["master"]), {"etcd": MEMBERS, "lost": MASTERS}
-    assert "no restore is needed" in hear(answers, world["keys"], etcd=MEMBERS).verdict("change").refusals[0].remedy
-    assert refused(hear(answers, world["keys"], unverified=["e1"], **options)) == []
-    assert refused(hear(answers, world["old_keys"], unverified=["e1", "e2"], **options)) == [Kind.OLDER_KEYS]
+    assert "no restore is needed" in validate(answers, world["keys"], etcd=MEMBERS).decide("change").refusals[0].remedy
+    assert refused(validate(answers, world["keys"], unverified=["e1"], **options)) == []
+    assert refused(validate(answers, world["old_keys"], unverified=["e1", "e2"], **options)) == [Kind.OLDER_KEYS]
     make(tmp_path)
-    assert refused(hear(member(answer(tmp_path)), world["keys"], **options)) == [Kind.OTHER_AUTHORITIES]
-    assert refused(hear({"e2": DEAD}, world["keys"], etcd=MEMBERS)) == [Kind.NO_WITNESS]
+    assert refused(validate(member(answer(tmp_path)), world["keys"], **options)) == [Kind.OTHER_AUTHORITIES]
+    assert refused(validate({"e2": DEAD}, world["keys"], etcd=MEMBERS)) == [Kind.NO_WITNESS]
 
 
 @pytest.mark.parametrize("first", [EMPTY, DEAD, {"components": "anything"}], ids=["empty", "dead", "invalid"])
 def test_next_master_is_asked_if_the_first_is_no_witness(world, first):
     answers = {"m1": first, "m2": world["master"], "m3": world["master"]}
-    current, stale = hear(answers, world["keys"]), hear(answers, world["old_keys"])
-    assert (asked(current), refused(current), current.verdict("change").masters) == (["m1", "m2"], [], ["m2"])
+    current, stale = validate(answers, world["keys"]), validate(answers, world["old_keys"])
+    assert (asked(current), refused(current), current.decide("change").masters) == (["m1", "m2"], [], ["m2"])
     assert (asked(stale), refused(stale)) == (MASTERS, [Kind.OLDER_KEYS])
 
 
 def test_master_from_an_old_image_does_not_vouch_for_an_old_checkout(world):
     answers = {"m1": world["old"], "m2": world["master"], "m3": world["master"]}
-    assert refused(hear(answers, world["old_keys"], unverified=["m2", "m3"])) == [Kind.OLDER_KEYS]
-    assert refused(hear(answers, world["keys"], unverified=["m1"])) == []
+    assert refused(validate(answers, world["old_keys"], unverified=["m2", "m3"])) == [Kind.OLDER_KEYS]
+    assert refused(validate(answers, world["keys"], unverified=["m1"])) == []
 
 
 def test_older_keys_stop_all_but_reports_and_a_restore_that_wants_them(world):
-    hearing = hear(dict.fromkeys(MASTERS, world["master"]), world["old_keys"])
-    assert stopped(hearing) == ["change", "restore", "use"]
-    assert refused(hearing, "change", older_keys=True) == [Kind.OLDER_KEYS]
-    verdict = hearing.verdict("restore", older_keys=True)
+    validation = validate(dict.fromkeys(MASTERS, world["master"]), world["old_keys"])
+    assert stopped(validation) == ["change", "restore", "use"]
+    assert refused(validation, "change", older_keys=True) == [Kind.OLDER_KEYS]
+    verdict = validation.decide("restore", older_keys=True)
     assert (verdict.refusals, verdict.is_current, verdict.is_new) == ([], False, False)
 
 
@@ -160,9 +160,9 @@ def test_older_keys_stop_all_but_reports_and_a_restore_that_wants_them(world):
     ],
 )
 def test_inventory_that_lacks_hosts(world, source, runs, options, purposes):
-    hearing = hear({"m1": {**world["master"], source: peers("m2", "m3", runs=runs)}}, world["keys"], masters=["m1"], **options)
-    assert stopped(hearing) == purposes
-    assert all("m3 (192.0.2.3)" in one.what for one in hearing.verdict("change").refusals)
+    validation = validate({"m1": {**world["master"], source: peers("m2", "m3", runs=runs)}}, world["keys"], masters=["m1"], **options)
+    assert stopped(validation) == purposes
+    assert all("m3 (192.0.2.3)" in one.what for one in validation.decide("change").refusals)
 
 
 @pytest.mark.parametrize(
@@ -181,18 +181,18 @@ def test_inventory_that_lacks_hosts(world, source, runs, options, purposes):
     ],
 )
 def test_hosts_in_another_role_or_place(world, said, options, kinds):
-    assert refused(hear({"m1": {**world["master"], **said}}, world["keys"], **options)) == kinds
+    assert refused(validate({"m1": {**world["master"], **said}}, world["keys"], **options)) == kinds
 
 
 def test_list_through_the_quorum_wins(world):
     cut_off = {**world["master"], "members": peers("e1", runs=False, is_current=False)}
-    assert refused(hear({"m1": cut_off, "m2": world["master"]}, world["keys"])) == []
-    assert refused(hear({"m1": cut_off}, world["keys"])) == [Kind.DEAD_HOST]
+    assert refused(validate({"m1": cut_off, "m2": world["master"]}, world["keys"])) == []
+    assert refused(validate({"m1": cut_off}, world["keys"])) == [Kind.DEAD_HOST]
 
 
 def test_worker_tells_only_that_a_cluster_has_run(world):
-    hearing = hear({"w1": {**world["old"], "members": peers("e1"), "nodes": ["e2"]}}, world["keys"])
-    assert refused(hearing) == [Kind.NO_WITNESS]
+    validation = validate({"w1": {**world["old"], "members": peers("e1"), "nodes": ["e2"]}}, world["keys"])
+    assert refused(validation) == [Kind.NO_WITNESS]
 
 
 @pytest.mark.parametrize(
@@ -204,19 +204,19 @@ def test_worker_tells_only_that_a_cluster_has_run(world):
     ],
 )
 def test_lost_masters_need_the_confirmation_that_the_message_names(world, answers):
-    hearing = hear(answers, world["keys"])
-    assert stopped(hearing) == ["change"]
-    assert "cluster_lost_hosts=m1,m2,m3" in hearing.verdict("change").refusals[0].remedy
-    verdict = hear(answers, world["keys"], lost=MASTERS).verdict("change")
+    validation = validate(answers, world["keys"])
+    assert stopped(validation) == ["change"]
+    assert "cluster_lost_hosts=m1,m2,m3" in validation.decide("change").refusals[0].remedy
+    verdict = validate(answers, world["keys"], lost=MASTERS).decide("change")
     assert (verdict.refusals, verdict.is_current, verdict.is_new) == ([], False, False)
 
 
 @pytest.mark.parametrize("has_keys", [False, True])
 def test_new_cluster_needs_no_witness(world, has_keys):
-    hearing = hear({"w1": DEAD}, world["keys"] if has_keys else _checkout.Keys())
-    assert (stopped(hearing), hearing.verdict("change").is_new, hearing.verdict("restore").is_new) == ([], True, False)
-    assert ("w1" in asked(hearing)) == has_keys
-    assert refused(dataclasses.replace(hearing, is_slice=True)) == [Kind.SLICE]
+    validation = validate({"w1": DEAD}, world["keys"] if has_keys else _pki_summary.PkiSummary())
+    assert (stopped(validation), validation.decide("change").is_new, validation.decide("restore").is_new) == ([], True, False)
+    assert ("w1" in asked(validation)) == has_keys
+    assert refused(dataclasses.replace(validation, is_slice=True)) == [Kind.SLICE]
 
 
 @pytest.mark.parametrize(
@@ -230,28 +230,28 @@ def test_new_cluster_needs_no_witness(world, has_keys):
     ],
 )
 def test_awx_job_that_lacks_a_worker(world, options, stops, accepted):
-    hearing = hear({"m1": {**world["master"], "nodes": [*MASTERS, "w1", "w2"]}}, world["keys"], needs_nodes=False, **options)
-    assert (stopped(hearing), [one.kind for one in hearing.verdict("change").accepted]) == (stops, accepted)
+    validation = validate({"m1": {**world["master"], "nodes": [*MASTERS, "w1", "w2"]}}, world["keys"], needs_nodes=False, **options)
+    assert (stopped(validation), [one.kind for one in validation.decide("change").accepted]) == (stops, accepted)
 
 
 def test_run_without_keys_meets_a_cluster(world):
-    assert refused(hear({"m3": world["master"]}, _checkout.Keys())) == [Kind.OTHER_AUTHORITIES, Kind.MISSING_KEYS]
+    assert refused(validate({"m3": world["master"]}, _pki_summary.PkiSummary())) == [Kind.OTHER_AUTHORITIES, Kind.MISSING_KEYS]
 
 
 def test_masters_without_an_api_server_tell_by_their_certificates_and_records(world):
     """A build or a restore was interrupted."""
     stopped_master = {**world["master"], "components": ["etcd"], "digests": {}, "encryption_keys": [], "masters": None}
     answers = dict.fromkeys(MASTERS, stopped_master)
-    assert refused(hear(answers, world["keys"])) == []
-    assert refused(hear(answers, world["old_keys"], unverified=MASTERS)) == [Kind.OLDER_KEYS]
-    assert refused(hear({**answers, "m3": DEAD}, world["keys"])) == [Kind.NO_WITNESS]
-    assert refused(hear({**answers, "m3": DEAD}, world["keys"], lost=["m3"])) == []
+    assert refused(validate(answers, world["keys"])) == []
+    assert refused(validate(answers, world["old_keys"], unverified=MASTERS)) == [Kind.OLDER_KEYS]
+    assert refused(validate({**answers, "m3": DEAD}, world["keys"])) == [Kind.NO_WITNESS]
+    assert refused(validate({**answers, "m3": DEAD}, world["keys"], lost=["m3"])) == []
 
 
 def test_older_keys_than_those_of_the_remote_need_a_master_that_runs_with_them(world):
-    def with_remote(hearing):
-        return dataclasses.replace(hearing, topology={**hearing.topology, "remote": {"path": "/backups", "has_newer_keys": True}})
+    def with_remote(validation):
+        return dataclasses.replace(validation, topology={**validation.topology, "remote": {"path": "/backups", "has_newer_keys": True}})
 
-    assert refused(with_remote(hear({}, world["old_keys"])), "restore") == [Kind.OLDER_KEYS]
-    assert refused(with_remote(hear({}, world["old_keys"])), "restore", older_keys=True) == []
-    assert with_remote(hear({"m1": world["old"]}, world["old_keys"])).verdict("change").is_current
+    assert refused(with_remote(validate({}, world["old_keys"])), "restore") == [Kind.OLDER_KEYS]
+    assert refused(with_remote(validate({}, world["old_keys"])), "restore", older_keys=True) == []
+    assert with_remote(validate({"m1": world["old"]}, world["old_keys"])).decide("change").is_current
