@@ -79,11 +79,11 @@ class ActionModule(_host_action.HostAction):
         """Run the module. Print what is restarted, and how long it took."""
         host = str(task_vars.get("inventory_hostname", ""))
         if not self._task.check_mode:
-            self._display_lines(_progress.before(host, components, plans))
+            self._display_lines(_progress.describe_interruptions(host, components, plans))
             # These reasons quote the observation of the host.
             planned = {one.name: _plan.restart_reason(steps) for one, steps in zip(components, plans)}
             # They count if the host never answers.
-            _note(self.notes, components, actions={}, reasons=_progress.reasons(planned, components), repairs={}, downtimes={})
+            _note(self.notes, components, actions={}, reasons=_progress.parse_reasons(planned, components), repairs={}, downtimes={})
             self.notes.save()
         arguments = _options.Components.for_module(self._task.args)
         result: dict[str, Any] = self._execute_module("quorate.kubernetes.components", module_args=arguments, task_vars=task_vars)
@@ -92,7 +92,7 @@ class ActionModule(_host_action.HostAction):
             advice := _damage_plan.after_failed_start(str(failure.get("component")), host, str(failure.get("journal")))
         ):
             result.update(msg=f"{result.get('msg')}\n{advice}", failure={**failure, "advice": advice})
-        actions, reasons = _progress.actions(result.get("actions"), components), _progress.reasons(result.get("reasons"), components)
+        actions, reasons = _progress.parse_actions(result.get("actions"), components), _progress.parse_reasons(result.get("reasons"), components)
         before, returned = _observation.current(task_vars), _observation.returned(result)
         if result.get("changed") and returned:
             # A first start is no restart.
@@ -103,14 +103,14 @@ class ActionModule(_host_action.HostAction):
             result["observation"] = returned
         if apply and ("reasons" in result or not result.get("failed")):
             self.notes.changes.clear()
-            repairs = _progress.reasons(result.get("repairs"), components)
+            repairs = _progress.parse_reasons(result.get("repairs"), components)
             _note(
-                self.notes, components, actions=actions, reasons=reasons, repairs=repairs, downtimes=_restarts.downtimes(returned, before)
+                self.notes, components, actions=actions, reasons=reasons, repairs=repairs, downtimes=_restarts.collect_downtimes(returned, before)
             )
         # The summary of a check has the reasons.
         if not result.get("failed") and not self._task.check_mode:
-            self._display_lines(_progress.explanations(host, reasons))
-        self._display_lines(_progress.after(host, returned.get("restarts") or {}, components))
+            self._display_lines(_progress.describe_reasons(host, reasons))
+        self._display_lines(_progress.describe_recoveries(host, returned.get("restarts") or {}, components))
         return result
 
     def _display_lines(self, lines: list[str]) -> None:

@@ -17,7 +17,7 @@ class ActionModule(_host_action.HostAction):
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         result, observation = self._execute_module(task_vars=task_vars), _observation.current(task_vars)
-        for name, downtime in _restarts.downtimes(_observation.returned(result), observation).items():
+        for name, downtime in _restarts.collect_downtimes(_observation.returned(result), observation).items():
             if name in observation.get("components", ()):
                 self.notes.add(kind="component", name=name, action="restart", downtime=downtime)
         return _observation.with_updated_facts(result, task_vars)

@@ -40,8 +40,8 @@ class ActionModule(_api.ApiAction):
             outcomes = self._run_checks(task_vars)
         except _authority.AuthorityError as error:
             return {"failed": True, "msg": str(error)}
-        verdict = _smoke_report.verdict(outcomes, cluster=_cluster_topology.of(task_vars)["name"], preview=self._task.check_mode)
-        self._display.display("\n".join(["", *_smoke_report.report(outcomes), "", verdict]))
+        verdict = _smoke_report.format_verdict(outcomes, cluster=_cluster_topology.of(task_vars)["name"], preview=self._task.check_mode)
+        self._display.display("\n".join(["", *_smoke_report.format_report(outcomes), "", verdict]))
         return {
             "changed": any(outcome.changed for outcome in outcomes.values()),
             "passed": not any(outcome.findings for outcome in outcomes.values()),

@@ -123,7 +123,7 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, temp
         pinned=_pinned(arguments["checksum_file"]),
         machines=_Machines(templar, task_vars).read(variables),
         settings=_status_model.Settings(
-            inventory=_failure.inventory_options(task_vars.get("ansible_inventory_sources") or []),
+            inventory=_failure.format_inventory_options(task_vars.get("ansible_inventory_sources") or []),
             coredns=arguments["coredns"],
             backup_days=arguments["backup_days"],
             drill_days=arguments["drill_days"],

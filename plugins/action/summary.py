@@ -17,40 +17,98 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _ga
 
 NOTED = "next_steps"
 
-BEYOND = "The run has come to its end, but has made changes that the approved plan does not have:"
-AFTER_BEYOND = (
-    "They were not undone. Review them. If neither the cluster nor a variable has changed during the run, the stage preview lacks these tasks: "
-    "report that."
+UNAPPROVED = "The run has come to its end, but has made changes that the approved plan does not have:"
+AFTER_UNAPPROVED = (
+    "They were not undone. Review them. If neither the cluster nor a variable has changed during the run, "
+    "the stage preview lacks these tasks: report that."
 )
 
 
-def _after_check(topology: _cluster_topology.Topology | None) -> str:
-    """The command itself is not printed, because its extra variables may be secrets."""
-    if topology and any(value for name, value in topology["pipeline"].items() if name != "approved"):
-        if (path := topology["pipeline"]["json"]) and not topology["is_new"]:
-            return f"review the plan. To apply it, run this playbook without --check, and with -e {shlex.quote(f'cluster_plan_approved={path}')}"
-        return "to make these changes, run this playbook without --check and without the cluster_plan_ variables."
-    return "to make these changes, run the same command without --check."
+def _suggest_after_check(topology: _cluster_topology.Topology | None) -> str:
+    """Say how to apply the changes. The command itself is not printed, because its extra variables may be secrets."""
+    if not topology or not any(value for name, value in topology["pipeline"].items() if name != "approved"):
+        return "to make these changes, run the same command without --check."
+    path = topology["pipeline"]["json"]
+    if path and not topology["is_new"]:
+        variable = shlex.quote(f"cluster_plan_approved={path}")
+        return f"review the plan. To apply it, run this playbook without --check, and with -e {variable}"
+    return "to make these changes, run this playbook without --check and without the cluster_plan_ variables."
 
 
-def _after_build(changes: Sequence[_journal.Change], task_vars: Mapping[str, Any]) -> list[str]:
+def _suggest_after_build(
+    topology: _cluster_topology.Topology | None, changes: Sequence[_journal.Change], task_vars: Mapping[str, Any]
+) -> list[str]:
+    """Return the first steps with a new cluster, if this run has built one."""
+    has_started = any(change.name == "kube-apiserver" and change.action == "start" for change in changes)
+    if not (topology and has_started and _new_hosts.is_new_cluster(topology["masters"])):
+        return []
+    steps = []
     kubeconfigs = [change.name for change in changes if change.kind == "kubeconfig"]
-    inventory = _failure.inventory_options(task_vars.get("ansible_inventory_sources") or [])
-    return [
-        *(f"Use the cluster: kubectl --kubeconfig {shlex.quote(path)} get nodes" for path in kubeconfigs[:1]),
-        f"Test it with pods: ansible-playbook {inventory} quorate.kubernetes.smoke_test",
-    ]
+    if kubeconfigs:
+        steps.append(f"Use the cluster: kubectl --kubeconfig {shlex.quote(kubeconfigs[0])} get nodes")
+    steps.append(f"Test it with pods: {_format_command('quorate.kubernetes.smoke_test', task_vars)}")
+    return steps
 
 
-def _outdated(topology: _cluster_topology.Topology | None, task_vars: Mapping[str, Any]) -> list[str]:
-    """The pods that the run leaves outdated, a sentence for each reason."""
+def _format_command(playbook: str, task_vars: Mapping[str, Any]) -> str:
+    inventory = _failure.format_inventory_options(task_vars.get("ansible_inventory_sources") or [])
+    return f"ansible-playbook {inventory} {playbook}"
+
+
+def _describe_outdated_pods(topology: _cluster_topology.Topology | None, task_vars: Mapping[str, Any]) -> list[str]:
+    """Describe the pods that the run leaves outdated, in a sentence for each reason."""
     plan = _run_plan.load()
     if not (topology and plan.cluster.playbook.renews_pods):
         return []
-    ended = {name for name, one in plan.changes.hosts.items() if one.ends_pods}
-    nodes = [name for name in _run_plan.without_left_out(plan.survey.nodes, task_vars) if name not in ended or not task_vars["ansible_check_mode"]]
-    observed = _observation.of_hosts(nodes, task_vars["hostvars"], run=topology["run"])
-    return [what for what, _hosts in _outdated_pods.sentences({name: _outdated_pods.of(one) for name, one in observed.items()})]
+    nodes = _run_plan.without_left_out(plan.survey.nodes, task_vars)
+    if task_vars["ansible_check_mode"]:
+        # Their observations still show the pods that a real run would replace.
+        renewed = {name for name, host_plan in plan.changes.hosts.items() if host_plan.ends_pods}
+        nodes = [name for name in nodes if name not in renewed]
+    observations = _observation.of_hosts(nodes, task_vars["hostvars"], run=topology["run"])
+    outdated = {name: _outdated_pods.of(observation) for name, observation in observations.items()}
+    return [sentence for sentence, _hosts in _outdated_pods.sentences(outdated)]
+
+
+def _collect_run(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> _summary.Run:
+    """Collect what the summary says from the journal, the plan and the arguments of the task."""
+    topology = _cluster_topology.find(task_vars)
+    is_check = bool(task_vars["ansible_check_mode"])
+    changes = _journal.read_changes(phase=_journal.APPLY)
+    changed_hosts = {change.host for change in changes}
+    outdated = _describe_outdated_pods(topology, task_vars)
+
+    # A playbook that has observed no host has missed none.
+    hosts = set(topology["in_use"] if topology and _new_hosts.are_known() else ())
+    run = _run_plan.build_view(task_vars)["run"]
+    left_out = set(run["failed"])
+    lost = hosts.intersection([*run["absent"], *_run_plan.get_lost_hosts(task_vars)]) - left_out
+
+    next_steps = []
+    if left_out or lost:
+        next_steps.append("repair these hosts, and run site for them. The playbook status shows what is broken.")
+    if not is_check:
+        next_steps.extend(_suggest_after_build(topology, changes, task_vars))
+        next_steps.extend(step for step in arguments["next"] if step)
+    elif changes:
+        next_steps.append(_suggest_after_check(topology))
+    next_steps.extend(dict.fromkeys(_run_folder.read_entries(NOTED)))
+    if outdated:
+        command = _format_command("quorate.kubernetes.site", task_vars)
+        next_steps.append(f"drain these nodes and replace their pods: {command} {_outdated_pods.RENEWS}")
+
+    return _summary.Run(
+        changes=changes,
+        is_check=is_check,
+        new={host for host in changed_hosts if _new_hosts.is_new(host)},
+        left_out=left_out,
+        lost=lost,
+        outside=hosts.difference(task_vars["ansible_play_hosts_all"]) if task_vars.get("ansible_limit") else (),
+        has_hooks=bool(topology and topology["hooks"]),
+        done=[line for line in arguments["done"] if line],
+        outdated=outdated,
+        then=next_steps,
+    )
 
 
 class ActionModule(_base.LocalAction):
@@ -67,39 +125,9 @@ class ActionModule(_base.LocalAction):
         if arguments["state"] == "noted":
             _run_folder.append(NOTED, [line.strip() for line in arguments["next"]])
             return {}
-        topology, is_check = _cluster_topology.find(task_vars), bool(task_vars["ansible_check_mode"])
-        # A playbook that has observed no host has missed none.
-        hosts = set(topology["in_use"] if topology and _new_hosts.are_known() else ())
-        changes, run = _journal.read_changes(phase=_journal.APPLY), _run_plan.build_view(task_vars)["run"]
-        left_out = set(run["failed"])
-        lost = hosts.intersection([*run["absent"], *_run_plan.get_lost_hosts(task_vars)]) - left_out
-        if is_check:
-            then = [_after_check(topology)] if changes else []
-        else:
-            has_started = any(change.name == "kube-apiserver" and change.action == "start" for change in changes)
-            is_built = topology and has_started and _new_hosts.is_new_cluster(topology["masters"])
-            then = [*(_after_build(changes, task_vars) if is_built else ()), *filter(None, arguments["next"])]
-        then += dict.fromkeys(_run_folder.read_entries(NOTED))
-        if outdated := _outdated(topology, task_vars):
-            inventory = _failure.inventory_options(task_vars.get("ansible_inventory_sources") or [])
-            command = f"ansible-playbook {inventory} quorate.kubernetes.site {_outdated_pods.RENEWS}"
-            then.append(f"drain these nodes and replace their pods: {command}")
-        if left_out or lost:
-            then.insert(0, "repair these hosts, and run site for them. The playbook status shows what is broken.")
-        summarized = _summary.Run(
-            changes=changes,
-            is_check=is_check,
-            new=set(filter(_new_hosts.is_new, {change.host for change in changes})),
-            left_out=left_out,
-            lost=lost,
-            outside=hosts.difference(task_vars["ansible_play_hosts_all"]) if task_vars.get("ansible_limit") else (),
-            has_hooks=bool(topology and topology["hooks"]),
-            done=[*filter(None, arguments["done"])],
-            outdated=outdated,
-            then=then,
-        )
-        lines = _summary.lines(summarized)
+        run = _collect_run(arguments, task_vars)
+        lines = _summary.format_summary(run)
         self._display.display("\n".join(lines))
-        if not is_check and (beyond := _gate.describe_unapproved()):
-            raise _base.Refused("\n".join([BEYOND, *beyond, AFTER_BEYOND]))
-        return {"absent": sorted(left_out | lost), "lines": lines}
+        if not run.is_check and (unapproved := _gate.describe_unapproved()):
+            raise _base.Refused("\n".join([UNAPPROVED, *unapproved, AFTER_UNAPPROVED]))
+        return {"absent": sorted({*run.left_out, *run.lost}), "lines": lines}

@@ -65,7 +65,7 @@ class CallbackModule(CallbackBase):
         if isinstance(sys.stdout, io.TextIOWrapper):
             sys.stdout.reconfigure(line_buffering=True)
         plays = playbook.get_plays()
-        stages = _run_report.stages([play.get_path().rpartition(":")[0] for play in plays])
+        stages = _run_report.number_stages([play.get_path().rpartition(":")[0] for play in plays])
         self._stages = {_ansible.identity(play): stage for play, stage in zip(plays, stages)}
         self._stage = _run_report.Stage(0, len(stages))
         self._began = time.monotonic()
@@ -115,7 +115,7 @@ class CallbackModule(CallbackBase):
         if action == "quorate.kubernetes.summary" and "absent" in _ansible.values_of(result):
             self._has_summary, self._left_out = True, set(_ansible.values_of(result)["absent"])
         if action != "quorate.kubernetes.host_facts":
-            self._next_step = _run_report.next_step(action, _ansible.values_of(result)) or self._next_step
+            self._next_step = _run_report.suggest_next_step(action, _ansible.values_of(result)) or self._next_step
 
     def v2_runner_on_skipped(self, result: Any) -> None:
         self._end(result)
@@ -126,7 +126,7 @@ class CallbackModule(CallbackBase):
             host = _ansible.host_of(result)
             # The failure that counts is the last one, because a rescue section may have handled the earlier ones.
             self._failures.pop(host, None)
-            self._failures[host] = _run_report.Failure(host, result.task_name, _run_report.message(_ansible.values_of(result)))
+            self._failures[host] = _run_report.Failure(host, result.task_name, _run_report.extract_message(_ansible.values_of(result)))
 
     v2_runner_on_unreachable = v2_runner_on_failed
 
@@ -135,11 +135,11 @@ class CallbackModule(CallbackBase):
         failures = [failure for host, failure in self._failures.items() if host in stats.failures or host in stats.dark]
         seconds = time.monotonic() - self._began
         if not failures:
-            self._display.display(f"The run took {_run_report.duration(seconds)}.")
+            self._display.display(f"The run took {_run_report.format_duration(seconds)}.")
             return
         changes = [] if self._has_summary else _journal.read_changes(phase=_journal.APPLY)
-        lines = _run_report.summary(
-            _summary.change_lines(_summary.Run(changes, new=set(filter(_new_hosts.is_new, {change.host for change in changes})))),
+        lines = _run_report.summarize(
+            _summary.format_changes(_summary.Run(changes, new=set(filter(_new_hosts.is_new, {change.host for change in changes})))),
             failures,
             seconds=seconds,
             check=bool(_ansible.command_line().get("check")),
@@ -165,6 +165,6 @@ class CallbackModule(CallbackBase):
             now = time.monotonic()
             with self._known:
                 running = list(self._running.values())
-            for line in _run_report.long_tasks(running, since=since, now=now, interval=interval):
+            for line in _run_report.describe_long_tasks(running, since=since, now=now, interval=interval):
                 self._display.display(self._with_stage(line), color=_ansible.setting("COLOR_VERBOSE"))
             since = now

@@ -49,15 +49,15 @@ def failure_report(_input: Sequence[str], hostvars: Mapping[str, Any]) -> str:
     topologies = (_cluster_topology.find(hostvars[name]) for name in _input)
     topology = next(filter(None, topologies), None)
     settings = _ansible.command_line()
-    command = _failure.command(
+    command = _failure.format_command(
         list(settings.get("args") or []),
         inventories=list(settings.get("inventory") or []),
         limit=str(settings.get("subset") or ""),
         version=str(topology["versions"]["kubernetes"]) if topology else "",
         only=topology.get("upgrade_only", []) if topology else [],
     )
-    restarts = _restarts.restarts(_observation.of_cluster(topology, hostvars)) if topology else []
-    return _failure.report(results, command=command, restarted=_restarts.summary(restarts))
+    restarts = _restarts.collect_restarts(_observation.of_cluster(topology, hostvars)) if topology else []
+    return _failure.format_report(results, command=command, restarted=_restarts.summarize(restarts))
 
 
 class FilterModule:

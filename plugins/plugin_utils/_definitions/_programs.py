@@ -45,5 +45,5 @@ def expand(
 def resolver(action: ActionBase, settings: Mapping[str, Any], *, host: str, check: bool) -> Resolver:
     # Ansible creates this directory for each run, and deletes it at the end.
     memory = RunMemory(str(_run_folder.path("artifacts")), host=host)
-    inventory = _failure.inventory_options(_ansible.command_line().get("inventory") or ())
+    inventory = _failure.format_inventory_options(_ansible.command_line().get("inventory") or ())
     return Resolver(settings, check=check, progress=action._display.display, memory=memory, inventory=inventory)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: formats the report of a failed run: the failed hosts, the causes, and the command that continues."""
+"""Private to quorate.kubernetes: formats the report of a failed run, with the command that continues it."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 
-def report(failures: Mapping[str, Mapping[str, Any]], *, command: str, restarted: Sequence[str] = ()) -> str:
+def format_report(failures: Mapping[str, Mapping[str, Any]], *, command: str, restarted: Sequence[str] = ()) -> str:
     """Format the failures of all hosts, and the restarts before them.
 
     Args:
@@ -22,11 +22,13 @@ def report(failures: Mapping[str, Mapping[str, Any]], *, command: str, restarted
     lines = []
     for host, result in sorted(failures.items()):
         lines += _describe_failure(host, result)
-    lines += ["This run restarted these components, which are ready again:", *(f"  {line}" for line in restarted)] if restarted else []
+    if restarted:
+        lines.append("This run restarted these components, which are ready again:")
+        lines.extend(f"  {line}" for line in restarted)
     hosts = "the host" if len(failures) == 1 else "the hosts"
     lines.append(
-        f"Hosts that were not reached yet are unchanged. Fix the cause on {hosts} or in the inventory. Then continue with this command, and add the other "
-        "options and -e variables of this run:"
+        f"Hosts that were not reached yet are unchanged. Fix the cause on {hosts} or in the inventory. "
+        "Then continue with this command, and add the other options and -e variables of this run:"
     )
     return "\n".join([*lines, f"  {command}"])
 
@@ -35,15 +37,25 @@ def _describe_failure(host: str, result: Mapping[str, Any]) -> list[str]:
     failure = result.get("failure") or {}
     if not failure.get("component"):
         return [f"{host}: {result.get('msg') or 'it became unreachable'}"]
-    state = "it was rolled back, and it runs again" if failure.get("rolled_back") else "IT IS NOT READY: repair it first"
+    state = (
+        "it was rolled back, and it runs again" if failure.get("rolled_back") else "IT IS NOT READY: repair it first"
+    )
     lines = [f"{host}: {failure['component']} did not become ready: {failure.get('cause')}; {state}."]
     journal = str(failure.get("journal") or "").strip()
-    lines += ["Its journal says:", *(f"  {line}" for line in journal.splitlines())] if journal else ["Its journal is empty."]
-    return [*lines, str(failure["advice"])] if failure.get("advice") else lines
+    if journal:
+        lines.append("Its journal says:")
+        lines.extend(f"  {line}" for line in journal.splitlines())
+    else:
+        lines.append("Its journal is empty.")
+    if failure.get("advice"):
+        lines.append(str(failure["advice"]))
+    return lines
 
 
-def command(arguments: Sequence[str], *, inventories: Sequence[str], limit: str, version: str, only: Sequence[str] = ()) -> str:
-    """The command line that continues a run. It leaves out other extra variables, because they may be secret.
+def format_command(
+    arguments: Sequence[str], *, inventories: Sequence[str], limit: str, version: str, only: Sequence[str] = ()
+) -> str:
+    """Format the command line that continues a run. It leaves out other extra variables, because they may be secret.
 
     Args:
         arguments: playbooks of the run.
@@ -52,12 +64,23 @@ def command(arguments: Sequence[str], *, inventories: Sequence[str], limit: str,
         version: target version of Kubernetes.
         only: value of upgrade_only. Without it, the next run would upgrade more.
     """
-    words = ["ansible-playbook", *(word for inventory in inventories for word in ("-i", inventory))]
-    words += ["--limit", limit] if limit else []
-    return shlex.join([*words, *arguments, "-e", f"cluster_version={version}", *(("-e", f"upgrade_only={','.join(only)}") if only else ())])
+    words = ["ansible-playbook"]
+    for inventory in inventories:
+        words += ["-i", inventory]
+    if limit:
+        words += ["--limit", limit]
+    words += [*arguments, "-e", f"cluster_version={version}"]
+    if only:
+        words += ["-e", f"upgrade_only={','.join(only)}"]
+    return shlex.join(words)
 
 
-def inventory_options(sources: Sequence[str]) -> str:
-    """Options that name the inventory of this run, with short paths, quoted for a shell."""
-    relative = [os.path.relpath(source) if os.path.exists(source) else source for source in map(str, sources)]
-    return " ".join(f"-i {shlex.quote(min(pair, key=len))}" for pair in zip(map(str, sources), relative))
+def format_inventory_options(sources: Sequence[str]) -> str:
+    """Format the options that name the inventory of this run, with short paths, quoted for a shell."""
+    options = []
+    for source in sources:
+        path = str(source)
+        if os.path.exists(path):
+            path = min(path, os.path.relpath(path), key=len)
+        options.append(f"-i {shlex.quote(path)}")
+    return " ".join(options)

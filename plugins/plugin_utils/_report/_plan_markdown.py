@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: a plan file as Markdown for a merge request.
 
-All text from hosts and users is in code blocks, and is indented or follows a word of ours. So it is no markup, mention or quick action.
+All text from hosts and users is in code blocks, and is indented or follows a word of ours. So it is no markup, mention
+or quick action.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file
 
-MOST_BYTES = 60_000
+MAX_BYTES = 60_000
 """A comment on GitHub may have 65,536 characters."""
 
 SHOWN_HOSTS = 20
@@ -31,62 +32,92 @@ CUT = "More changes do not fit here. The JSON of the plan has all.\n"
 
 
 def render(plan: _plan_file.Document) -> str:
-    parts = [f"## Plan of `{plan['playbook']}`\n\n{RESULTS[plan['result']]}\n", _block([f"Cluster: {plan['cluster']}"])]
-    if absent := plan["not_compared"]:
-        parts += [
-            f"### Not compared: {_count(absent)}\n\nThey were unreachable, left out, or outside of the limit.\n",
-            _block([_hosts(absent)]),
-        ]
-    if plan["hooks"]:
-        parts += ["### Hooks\n\nThe plan does not show what they change.\n", _block([f"Hooks: {', '.join(plan['hooks'])}"])]
-    steps = _first([f"Step {line}" for line in plan["order"]], SHOWN_ORDER)
-    order = ["### Order of the restarts\n\nIt changes if a leader changes.\n", _block(steps)] if steps else []
-    room = MOST_BYTES - len("\n".join([*parts, CUT, *order]).encode())
-    for section in _sections(plan):
-        room -= len(section.encode()) + 1
-        if room < 0:
+    """Render a plan. The changes that do not fit into one comment are cut off."""
+    parts = _render_head(plan)
+    order = _render_order(plan)
+    free_bytes = MAX_BYTES - len("\n".join([*parts, CUT, *order]).encode())
+    for section in _render_sections(plan):
+        free_bytes -= len(section.encode()) + 1
+        if free_bytes < 0:
             parts.append(CUT)
             break
         parts.append(section)
     return "\n".join([*parts, *order])
 
 
-def _sections(plan: _plan_file.Document) -> Iterable[str]:
-    """A section for the cluster, and one for each group of hosts with the same changes. Large groups come first."""
-    of_host: dict[str, dict[str, Sequence[str]]] = {}
+def _render_head(plan: _plan_file.Document) -> list[str]:
+    parts = [
+        f"## Plan of `{plan['playbook']}`\n\n{RESULTS[plan['result']]}\n",
+        _render_code_block([f"Cluster: {plan['cluster']}"]),
+    ]
+    if absent := plan["not_compared"]:
+        count = _format_count(absent)
+        parts.append(f"### Not compared: {count}\n\nThey were unreachable, left out, or outside of the limit.\n")
+        parts.append(_render_code_block([_format_hosts(absent)]))
+    if plan["hooks"]:
+        parts.append("### Hooks\n\nThe plan does not show what they change.\n")
+        parts.append(_render_code_block([f"Hooks: {', '.join(plan['hooks'])}"]))
+    return parts
+
+
+def _render_order(plan: _plan_file.Document) -> list[str]:
+    if not plan["order"]:
+        return []
+    steps = _truncate([f"Step {line}" for line in plan["order"]], SHOWN_ORDER)
+    return ["### Order of the restarts\n\nIt changes if a leader changes.\n", _render_code_block(steps)]
+
+
+def _render_sections(plan: _plan_file.Document) -> Iterable[str]:
+    """Yield a section for the cluster, and one for each group of hosts with the same changes, large groups first."""
+    changes_by_host: dict[str, dict[str, Sequence[str]]] = {}
     for entry in plan["changes"]:
+        description = _plan_file.describe_change(entry)
         for host in entry["digests"]:
-            of_host.setdefault(host, {})[_plan_file.describe_change(entry)] = entry["details"]
-    if of_cluster := of_host.pop(_journal.CLUSTER, None):
-        yield "### Cluster\n\n" + _block(_changes([of_cluster]))
+            changes_by_host.setdefault(host, {})[description] = entry["details"]
+    if cluster_changes := changes_by_host.pop(_journal.CLUSTER, None):
+        yield "### Cluster\n\n" + _render_code_block(_format_changes([cluster_changes]))
+
     groups: dict[tuple[str, ...], list[str]] = {}
-    for host, changes in sorted(of_host.items()):
+    for host, changes in sorted(changes_by_host.items()):
         groups.setdefault(tuple(changes), []).append(host)
     for hosts in sorted(groups.values(), key=len, reverse=True):
-        yield f"### {_count(hosts)}\n\n" + _block([_hosts(hosts), "", *_changes([of_host[host] for host in hosts])])
+        lines = _format_changes([changes_by_host[host] for host in hosts])
+        yield f"### {_format_count(hosts)}\n\n" + _render_code_block([_format_hosts(hosts), "", *lines])
 
 
-def _changes(alike: Sequence[Mapping[str, Sequence[str]]]) -> list[str]:
+def _format_changes(group: Sequence[Mapping[str, Sequence[str]]]) -> list[str]:
+    """Format the changes that a group of hosts shares. Each host maps them to its own details, which are merged."""
     lines = []
-    for words in _first(list(alike[0]), SHOWN_CHANGES):
-        details = dict.fromkeys(line for changes in alike for line in changes.get(words, ()))
-        lines += [words, *(f"    {line}" for line in _first(list(details), SHOWN_DETAILS))]
+    for description in _truncate(list(group[0]), SHOWN_CHANGES):
+        details: list[str] = []
+        for changes in group:
+            details.extend(changes.get(description, ()))
+        unique_details = list(dict.fromkeys(details))
+        lines.append(description)
+        lines.extend(f"    {line}" for line in _truncate(unique_details, SHOWN_DETAILS))
     return lines
 
 
-def _first(lines: Sequence[str], most: int) -> list[str]:
-    return list(lines) if len(lines) <= most + 1 else [*lines[:most], f"and {len(lines) - most} more"]
+def _truncate(lines: Sequence[str], limit: int) -> list[str]:
+    hidden_count = len(lines) - limit
+    if hidden_count <= 1:
+        return list(lines)
+    return [*lines[:limit], f"and {hidden_count} more"]
 
 
-def _count(hosts: Sequence[str]) -> str:
-    return f"{len(hosts):,} host{'s' * (len(hosts) != 1)}"
+def _format_count(hosts: Sequence[str]) -> str:
+    return "1 host" if len(hosts) == 1 else f"{len(hosts):,} hosts"
 
 
-def _hosts(hosts: Sequence[str]) -> str:
+def _format_hosts(hosts: Sequence[str]) -> str:
     return f"Hosts: {show_hosts(hosts, most=SHOWN_HOSTS)}"
 
 
-def _block(lines: Iterable[str]) -> str:
-    """A code block that no line can end: a line with four spaces before its backticks is no fence."""
-    shown = [" " * 4 * line.startswith((" ", "`")) + one_line(line) for line in lines]
-    return "\n".join(["```text", *shown, "```\n"])
+def _render_code_block(lines: Iterable[str]) -> str:
+    """Render a code block that no line can end: a line with four spaces before its backticks is no fence."""
+    block = ["```text"]
+    for line in lines:
+        indent = "    " if line.startswith((" ", "`")) else ""
+        block.append(indent + one_line(line))
+    block.append("```\n")
+    return "\n".join(block)

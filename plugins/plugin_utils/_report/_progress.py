@@ -13,8 +13,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components._pl
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 
 
-def before(host: str, components: Sequence[Component], plans: Sequence[Sequence[ComponentStep]]) -> list[str]:
-    """Messages before components are restarted or stopped."""
+def describe_interruptions(
+    host: str, components: Sequence[Component], plans: Sequence[Sequence[ComponentStep]]
+) -> list[str]:
+    """Return the messages before components are restarted or stopped."""
     return [
         f"{host}: {component.name} {_describe_interruption(component, steps)}"
         for component, steps in zip(components, plans)
@@ -23,36 +25,47 @@ def before(host: str, components: Sequence[Component], plans: Sequence[Sequence[
 
 
 def _describe_interruption(component: Component, steps: Sequence[ComponentStep]) -> str:
-    if any(step.verb == "stop" for step in steps):
-        return "is stopped" + (f" ({component.stop_timeout:g} s at most)" if component.stop_timeout else "")
-    return f"is restarted, then waited for: {_readiness_checks(component.ready)}"
+    if not any(step.verb == "stop" for step in steps):
+        return f"is restarted, then waited for: {_describe_readiness_checks(component.ready)}"
+    if component.stop_timeout:
+        return f"is stopped ({component.stop_timeout:g} s at most)"
+    return "is stopped"
 
 
-def _of_components(found: Any, components: Sequence[Component]) -> dict[str, Any]:
-    """What a host says about the components of its task. It may have returned anything, and any amount of it."""
-    return {one.name: found[one.name] for one in components if one.name in found} if isinstance(found, Mapping) else {}
+def _select_components(returned: Any, components: Sequence[Component]) -> dict[str, Any]:
+    """Keep only what a host says about the components of its task. It may have returned anything, in any amount."""
+    if not isinstance(returned, Mapping):
+        return {}
+    return {component.name: returned[component.name] for component in components if component.name in returned}
 
 
-def reasons(found: Any, components: Sequence[Component]) -> dict[str, str]:
-    """Why each component is restarted, one short line each. Masters store these in their history."""
-    return {name: one_line(str(reason)) for name, reason in _of_components(found, components).items() if reason}
+def parse_reasons(returned: Any, components: Sequence[Component]) -> dict[str, str]:
+    """Read why each component is restarted, one short line each. Masters store these in their history."""
+    return {name: one_line(str(reason)) for name, reason in _select_components(returned, components).items() if reason}
 
 
-def actions(found: Any, components: Sequence[Component]) -> dict[str, str]:
-    """What a host says that it has done with each component."""
-    return {name: one_line(str(action)) for name, action in _of_components(found, components).items()}
+def parse_actions(returned: Any, components: Sequence[Component]) -> dict[str, str]:
+    """Read what a host says that it has done with each component."""
+    return {name: one_line(str(action)) for name, action in _select_components(returned, components).items()}
 
 
-def explanations(host: str, why: Mapping[str, str]) -> list[str]:
-    """Messages that say why components are restarted. Only the host knows which flags its units had."""
+def describe_reasons(host: str, why: Mapping[str, str]) -> list[str]:
+    """Return the messages that say why components are restarted. Only the host knows which flags its units had."""
     return [f"{host}: {name} was restarted ({reason})" for name, reason in why.items()]
 
 
-def after(host: str, restarts: Mapping[str, Mapping[str, Any]], components: Sequence[Component]) -> list[str]:
-    """Messages about components that are ready again."""
-    return [f"{host}: {name} is ready again after {one['seconds']:.1f} s" for name, one in _of_components(restarts, components).items()]
+def describe_recoveries(
+    host: str, restarts: Mapping[str, Mapping[str, Any]], components: Sequence[Component]
+) -> list[str]:
+    """Return the messages about components that are ready again."""
+    return [
+        f"{host}: {name} is ready again after {restart['seconds']:.1f} s"
+        for name, restart in _select_components(restarts, components).items()
+    ]
 
 
-def _readiness_checks(ready: Ready) -> str:
-    checks = [ready.url, ready.object, f"port {ready.port}" if ready.port else "", *ready.paths]
-    return f"{', '.join(filter(None, checks)) or 'its process'} ({ready.timeout:g} s at most)"
+def _describe_readiness_checks(ready: Ready) -> str:
+    port = f"port {ready.port}" if ready.port else ""
+    checks = [check for check in (ready.url, ready.object, port, *ready.paths) if check]
+    description = ", ".join(checks) or "its process"
+    return f"{description} ({ready.timeout:g} s at most)"

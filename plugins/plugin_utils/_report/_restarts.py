@@ -30,43 +30,55 @@ class Restart:
     seconds: float
 
 
-def restarts(observations: Mapping[str, Observation]) -> list[Restart]:
-    """Restarts of this run in chronological order, as the module components reported them."""
-    found = [
-        # Hosts report the time of their own clock. Without the correction, restarts on two hosts could seem to overlap.
-        Restart(host, name, round(float(restart["at"]) - float(observation.get("clock_skew") or 0), 3), float(restart["seconds"]))
-        for host, observation in observations.items()
-        for name, restart in (observation.get("restarts") or {}).items()
-    ]
-    return sorted(found, key=lambda restart: (restart.at, restart.host, restart.component))
+def collect_restarts(observations: Mapping[str, Observation]) -> list[Restart]:
+    """Return the restarts of this run in chronological order, as the module components reported them."""
+    restarts = []
+    for host, observation in observations.items():
+        for component, reported in (observation.get("restarts") or {}).items():
+            # Hosts report the time of their own clock. Without the correction, restarts on two hosts could seem to
+            # overlap.
+            start = float(reported["at"]) - float(observation.get("clock_skew") or 0)
+            restarts.append(Restart(host, component, at=round(start, 3), seconds=float(reported["seconds"])))
+    return sorted(restarts, key=lambda restart: (restart.at, restart.host, restart.component))
 
 
-def downtimes(returned: Sections, observation: Observation) -> dict[str, tuple[float, float]]:
-    """Start and length of each restart in the observation that a module has returned. The other one is the fact of its host."""
-    found = restarts({"": {"restarts": returned.get("restarts", {}), "clock_skew": observation.get("clock_skew", 0.0)}})
-    return {one.component: (one.at, one.seconds) for one in found}
+def collect_downtimes(returned: Sections, observation: Observation) -> dict[str, tuple[float, float]]:
+    """Return the start and the length of each restart that a module has returned, by component.
+
+    C(observation) is the fact of the host, which has the skew of its clock.
+    """
+    combined: Observation = {"restarts": returned.get("restarts", {}), "clock_skew": observation.get("clock_skew", 0.0)}
+    return {restart.component: (restart.at, restart.seconds) for restart in collect_restarts({"": combined})}
 
 
-def most_at_once(found: Iterable[Restart]) -> int:
-    """Highest number of components that were not ready at the same time."""
+def count_max_concurrent(restarts: Iterable[Restart]) -> int:
+    """Return the highest number of components that were not ready at the same time."""
+    events = []
+    for restart in restarts:
+        events.append((restart.at, 1))
+        events.append((restart.at + restart.seconds, -1))
+    highest = 0
+    not_ready = 0
     # Sorting puts an end before a start at the same moment, so these two do not overlap.
-    changes = sorted(change for restart in found for change in ((restart.at, 1), (restart.at + restart.seconds, -1)))
-    highest = not_ready = 0
-    for _time, difference in changes:
+    for _time, difference in sorted(events):
         not_ready += difference
         highest = max(highest, not_ready)
     return highest
 
 
-def summary(found: Sequence[Restart]) -> list[str]:
-    """One line for each component: its hosts, the longest interruption, and how many were not ready at once."""
-    lines = []
-    for name in dict.fromkeys(restart.component for restart in found):
-        of_component = [restart for restart in found if restart.component == name]
-        longest = max(of_component, key=lambda restart: restart.seconds)
-        names = list(dict.fromkeys(restart.host for restart in of_component))
-        hosts = ", ".join(names) if len(names) <= SHOWN_HOSTS else f"{len(names)} hosts"
-        lines.append(
-            f"{name}: restarted on {hosts}; not ready for {longest.seconds:.1f} s at most ({longest.host}), {most_at_once(of_component)} at a time"
-        )
-    return lines
+def summarize(restarts: Sequence[Restart]) -> list[str]:
+    """Return a line for each component: its hosts, the longest interruption, and how many were not ready at once."""
+    by_component: dict[str, list[Restart]] = {}
+    for restart in restarts:
+        by_component.setdefault(restart.component, []).append(restart)
+    return [_summarize_component(name, group) for name, group in by_component.items()]
+
+
+def _summarize_component(name: str, restarts: Sequence[Restart]) -> str:
+    longest = max(restarts, key=lambda restart: restart.seconds)
+    hosts = list(dict.fromkeys(restart.host for restart in restarts))
+    shown_hosts = ", ".join(hosts) if len(hosts) <= SHOWN_HOSTS else f"{len(hosts)} hosts"
+    return (
+        f"{name}: restarted on {shown_hosts}; not ready for {longest.seconds:.1f} s at most ({longest.host}), "
+        f"{count_max_concurrent(restarts)} at a time"
+    )

@@ -15,7 +15,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, printable, show, show_hosts
 
-# Plays of one file in this folder belong together.
+# Plays of one file in this directory belong together.
 STAGES = "stages"
 # Lines about the hosts that were left out, and about a failure.
 SHOWN_HOSTS = 8
@@ -51,21 +51,22 @@ class Failure:
     message: str
 
 
-def stages(paths: Sequence[str]) -> list[Stage]:
-    """The stage of each play of a playbook.
-
-    Args:
-        paths: the file of each play.
-    """
-    numbers = [0]
-    for former, path in zip(["", *paths], paths):
-        same = path == former and os.path.basename(os.path.dirname(path)) == STAGES
-        numbers.append(numbers[-1] + (not same))
-    return [Stage(number, numbers[-1]) for number in numbers[1:]]
+def number_stages(paths: Sequence[str]) -> list[Stage]:
+    """Return the stage of each play of a playbook, given the file of each play."""
+    numbers = []
+    count = 0
+    previous_path = ""
+    for path in paths:
+        is_stage_file = os.path.basename(os.path.dirname(path)) == STAGES
+        if path != previous_path or not is_stage_file:
+            count += 1
+        numbers.append(count)
+        previous_path = path
+    return [Stage(number, total=count) for number in numbers]
 
 
 def describe_start(play: str, *, hosts: Collection[str], done: int, total: int, seconds: float) -> str:
-    """The line at the start of a play, or of one of its batches.
+    """Format the line at the start of a play, or of one of its batches.
 
     Args:
         play: name of the play.
@@ -76,35 +77,46 @@ def describe_start(play: str, *, hosts: Collection[str], done: int, total: int, 
     """
     position = f"{done + 1}" if len(hosts) == 1 else f"{done + 1}-{done + len(hosts)}"
     batch = f", {position} of {total}" if len(hosts) < total else ""
-    return f"{play}{batch}: {show_hosts(hosts)} (after {duration(seconds)})"
+    return f"{play}{batch}: {show_hosts(hosts)} (after {format_duration(seconds)})"
 
 
 def describe_step(title: str, *, seconds: float) -> str:
-    """The line at the start of a step of a play."""
-    return f"  {title} (after {duration(seconds)})"
+    """Format the line at the start of a step of a play."""
+    return f"  {title} (after {format_duration(seconds)})"
 
 
-def long_tasks(running: Iterable[Started], *, since: float, now: float, interval: float) -> list[str]:
-    """Lines to print for the time between two moments. There is one for each task that has completed another interval, with all its hosts."""
-    tasks: dict[str, list[Started]] = {}
-    for one in running:
-        tasks.setdefault(one.task, []).append(one)
-    return [
-        f"Still running after {duration(now - min(one.at for one in started))} on {show_hosts(one.host for one in started)}: {one_line(task)}"
-        for task, started in sorted(tasks.items())
-        if any((now - one.at) // interval > max(since - one.at, 0) // interval for one in started)
-    ]
+def describe_long_tasks(running: Iterable[Started], *, since: float, now: float, interval: float) -> list[str]:
+    """Return a line for each task that has completed another interval between two moments, with all its hosts."""
+
+    def count_intervals(start: Started, until: float) -> float:
+        return max(until - start.at, 0) // interval
+
+    starts_by_task: dict[str, list[Started]] = {}
+    for start in running:
+        starts_by_task.setdefault(start.task, []).append(start)
+    lines = []
+    for task, starts in sorted(starts_by_task.items()):
+        if any(count_intervals(start, now) > count_intervals(start, since) for start in starts):
+            seconds = now - min(start.at for start in starts)
+            hosts = show_hosts(start.host for start in starts)
+            lines.append(f"Still running after {format_duration(seconds)} on {hosts}: {one_line(task)}")
+    return lines
 
 
-def message(result: Mapping[str, Any]) -> str:
-    """The message of a failed task, or of the first failed item of its loop."""
+def extract_message(result: Mapping[str, Any]) -> str:
+    """Return the message of a failed task, or of the first failed item of its loop."""
+    message = result.get("msg")
     items = result.get("results")
-    failed = [item for item in items if isinstance(item, Mapping) and item.get("failed")] if isinstance(items, Sequence) else []
-    return str((failed[0] if failed else result).get("msg") or result.get("censored") or "There is no message.")
+    if isinstance(items, Sequence):
+        for item in items:
+            if isinstance(item, Mapping) and item.get("failed"):
+                message = item.get("msg")
+                break
+    return str(message or result.get("censored") or "There is no message.")
 
 
-def next_step(action: str, result: Mapping[str, Any]) -> str:
-    """What to do after a failure, if a task has done something that the same command would do again. Otherwise empty."""
+def suggest_next_step(action: str, result: Mapping[str, Any]) -> str:
+    """Say what to do after a later failure, if this task must not be repeated. Otherwise return an empty string."""
     if action == "quorate.kubernetes.rotation" and result.get("ended"):
         return "run the playbook backup. The rotation is finished, and the same command would begin another one"
     if action == "quorate.kubernetes.restored_nodes":
@@ -112,10 +124,16 @@ def next_step(action: str, result: Mapping[str, Any]) -> str:
     return ""
 
 
-def summary(
-    done: Sequence[str], failures: Sequence[Failure], *, seconds: float, check: bool, finished: bool = False, then: str = ""
+def summarize(
+    done: Sequence[str],
+    failures: Sequence[Failure],
+    *,
+    seconds: float,
+    check: bool,
+    finished: bool = False,
+    then: str = "",
 ) -> list[str]:
-    """The report at the end of a run that has failed.
+    """Format the report at the end of a run that has failed.
 
     Args:
         done: lines about the changes until then.
@@ -125,17 +143,22 @@ def summary(
         finished: whether the run has done its plan on all other hosts.
         then: what to do instead of running the same command again.
     """
-    return [
-        *(_describe_left_out if finished else _describe_failures)(failures, took=duration(seconds)),
-        *([f"{'Planned changes' if check else 'Changes'} until then:", *done] if done else []),
-        f"Next: remove the cause, then {then or 'run the same command again'}.",
-    ]
+    took = format_duration(seconds)
+    lines = _describe_left_out(failures, took=took) if finished else _describe_failures(failures, took=took)
+    if done:
+        lines.append("Planned changes until then:" if check else "Changes until then:")
+        lines.extend(done)
+    lines.append(f"Next: remove the cause, then {then or 'run the same command again'}.")
+    return lines
 
 
 def _describe_left_out(failures: Sequence[Failure], *, took: str) -> list[str]:
-    reasons = [f"  {one.host}: {one_line(one.message)}" for one in failures[:SHOWN_HOSTS]]
-    rest = [f"  and {show_hosts(one.host for one in failures[SHOWN_HOSTS:])}, see above"] if failures[SHOWN_HOSTS:] else []
-    return [f"The run took {took}, and has done its plan on all hosts but these:", *reasons, *rest]
+    lines = [f"The run took {took}, and has done its plan on all hosts but these:"]
+    lines.extend(f"  {failure.host}: {one_line(failure.message)}" for failure in failures[:SHOWN_HOSTS])
+    hidden_hosts = [failure.host for failure in failures[SHOWN_HOSTS:]]
+    if hidden_hosts:
+        lines.append(f"  and {show_hosts(hidden_hosts)}, see above")
+    return lines
 
 
 def _describe_failures(failures: Sequence[Failure], *, took: str) -> list[str]:
@@ -145,12 +168,13 @@ def _describe_failures(failures: Sequence[Failure], *, took: str) -> list[str]:
         # The end often says what to do.
         half = SHOWN_MESSAGE // 2
         text = [*text[:half], f"  ({len(text) - 2 * half} more lines, see above)", *text[-half:]]
-    further = [f"It also failed on {show_hosts(failure.host for failure in others)}."] if others else []
-    return [f"The run failed after {took} on {first.host}, in the task {show(one_line(first.task))}:", *text, *further]
+    if others:
+        text.append(f"It also failed on {show_hosts(failure.host for failure in others)}.")
+    return [f"The run failed after {took} on {first.host}, in the task {show(one_line(first.task))}:", *text]
 
 
-def duration(seconds: float) -> str:
-    """A duration in words: 59 s, 12 min 5 s, 1 h 0 min."""
+def format_duration(seconds: float) -> str:
+    """Format a duration in words: 59 s, 12 min 5 s, 1 h 0 min."""
     minutes, rest = divmod(round(seconds), 60)
     hours, minutes_left = divmod(minutes, 60)
     if hours:

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: words the summary at the end of a playbook. Its length does not depend on the number of hosts."""
+"""Private to quorate.kubernetes: formats the summary at the end of a playbook.
+
+Its length does not depend on the number of hosts.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +12,12 @@ import dataclasses
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._journal import CLUSTER, CONTROL_NODE, TASK, Change
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._journal import (
+    CLUSTER,
+    CONTROL_NODE,
+    TASK,
+    Change,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _restarts
 
 SHOWN_LINES = 40
@@ -70,8 +78,11 @@ class Run:
 
 
 @dataclasses.dataclass(frozen=True)
-class _Line:
-    """The names of one kind that get the same action for the same reason. Without a kind, each name is a whole phrase."""
+class _Operation:
+    """What is done to some things of one kind, and why. Their names share a line of the summary.
+
+    Without a kind, each name is a whole phrase.
+    """
 
     action: str
     kind: str = ""
@@ -79,97 +90,162 @@ class _Line:
     is_new: bool = False
 
 
-def lines(run: Run) -> list[str]:
-    absent = {"Left out, and maybe partly changed": run.left_out, "Unreachable or failed": run.lost}
-    changes = change_lines(run)
-    if changes:
-        head = ["Check mode has changed nothing. A run would make these changes:" if run.is_check else "The run has made these changes:"]
-    else:
-        others = " on the hosts that the run has compared" if run.left_out or run.lost or run.outside else ""
-        head = [] if run.done else [f"No changes{' are needed' * run.is_check}{others}."]
-    downtime = [f"  {line}" for line in _restarts.summary(_downtimes(run.changes))]
-    return [
-        *head,
-        *changes,
-        *(["Downtime:", *downtime] if downtime else []),
-        *run.done,
-        *(f"Not in effect yet: {line}" for line in run.outdated[:SHOWN_LINES]),
-        *(["Hooks may change more than this summary shows."] if run.has_hooks else []),
-        *(f"{why}: {show_hosts(hosts, most=SHOWN_ABSENT)}" for why, hosts in absent.items() if hosts),
-        *([f"Outside of the limit: {show_hosts(run.outside)}"] if run.outside else []),
-        *([f"Next: {run.then[0]}"] if len(run.then) == 1 else ["Next:", *(f"  {line}" for line in run.then)] if run.then else []),
-    ]
+_HostsByItem = dict[tuple[_Operation, str], set[str]]
+"""The hosts on which an operation is done to the thing with a name."""
 
 
-def _downtimes(changes: Iterable[Change]) -> list[_restarts.Restart]:
-    found = (_restarts.Restart(one.host, one.name, *one.downtime) for one in changes if one.downtime)
-    return sorted(found, key=lambda restart: restart.at)
+def format_summary(run: Run) -> list[str]:
+    """Return all lines of the summary."""
+    changes = format_changes(run)
+    lines = []
+    if changes or not run.done:
+        lines.append(_format_heading(run, has_changes=bool(changes)))
+    lines.extend(changes)
+    if downtimes := _restarts.summarize(_collect_restarts(run.changes)):
+        lines.append("Downtime:")
+        lines.extend(f"  {line}" for line in downtimes)
+    lines.extend(run.done)
+    lines.extend(f"Not in effect yet: {line}" for line in run.outdated[:SHOWN_LINES])
+    if run.has_hooks:
+        lines.append("Hooks may change more than this summary shows.")
+    if run.left_out:
+        lines.append(f"Left out, and maybe partly changed: {show_hosts(run.left_out, most=SHOWN_ABSENT)}")
+    if run.lost:
+        lines.append(f"Unreachable or failed: {show_hosts(run.lost, most=SHOWN_ABSENT)}")
+    if run.outside:
+        lines.append(f"Outside of the limit: {show_hosts(run.outside)}")
+    if len(run.then) == 1:
+        lines.append(f"Next: {run.then[0]}")
+    elif run.then:
+        lines.append("Next:")
+        lines.extend(f"  {line}" for line in run.then)
+    return lines
 
 
-def change_lines(run: Run) -> list[str]:
-    """Interruptions come first, so that they are never cut off."""
-    hosts: dict[tuple[_Line, str], set[str]] = {}
-    for change in _shown(run):
-        for line, name in _parts(change, is_new=change.host in run.new):
-            hosts.setdefault((line, name), set()).add(change.host)
-    names: dict[tuple[_Line, frozenset[str]], list[str]] = {}
-    for (line, name), places in _with_few_reasons(hosts).items():
-        names.setdefault((line, frozenset(places)), []).append(name)
-    ordered = sorted(names, key=lambda one: (one[0].action not in INTERRUPTIONS, CONTROL_NODE in one[1], CLUSTER in one[1]))
-    found = [f"  {_place(places)}{' (new)' * line.is_new}: {_words(line, names[line, places])}" for line, places in ordered]
-    more = len(found) - SHOWN_LINES
-    return found if more <= 1 else [*found[:SHOWN_LINES], f"  and {more} more, see the tasks above"]
+def _format_heading(run: Run, *, has_changes: bool) -> str:
+    if has_changes and run.is_check:
+        return "Check mode has changed nothing. A run would make these changes:"
+    if has_changes:
+        return "The run has made these changes:"
+    heading = "No changes are needed" if run.is_check else "No changes"
+    if run.left_out or run.lost or run.outside:
+        heading += " on the hosts that the run has compared"
+    return f"{heading}."
 
 
-def _shown(run: Run) -> Iterator[Change]:
-    """Without those of failed hosts, and without what belongs to the first start of a host or a component."""
-    absent = {*run.left_out, *run.lost}
-    started = {one.key for one in run.changes if one.kind == "component" and one.action == "start"}
-    built = {host for host, _kind, _name in started if host in run.new}
-    described = {one.key for one in run.changes if one.kind == "system"}
-    for one in run.changes:
-        is_part = one.kind != "component" if one.host in built else one.kind == TASK and not described.isdisjoint(one.serves)
-        if not (one.host in absent or is_part or (one.key in started and one.action == "update")):
-            yield one
+def _collect_restarts(changes: Iterable[Change]) -> list[_restarts.Restart]:
+    restarts = [_restarts.Restart(change.host, change.name, *change.downtime) for change in changes if change.downtime]
+    return sorted(restarts, key=lambda restart: restart.at)
 
 
-def _parts(change: Change, *, is_new: bool) -> Iterator[tuple[_Line, str]]:
+def format_changes(run: Run) -> list[str]:
+    """Return the lines about the changes. Things that get the same operation on the same hosts share a line."""
+    hosts_by_item: _HostsByItem = {}
+    for change in _select_shown_changes(run):
+        for item in _split_into_items(change, is_new=change.host in run.new):
+            hosts_by_item.setdefault(item, set()).add(change.host)
+
+    names_by_line: dict[tuple[_Operation, frozenset[str]], list[str]] = {}
+    for (operation, name), hosts in _merge_rare_reasons(hosts_by_item).items():
+        names_by_line.setdefault((operation, frozenset(hosts)), []).append(name)
+
+    lines = []
+    for operation, places in sorted(names_by_line, key=_rank_line):
+        suffix = " (new)" if operation.is_new else ""
+        description = _describe_operation(operation, names_by_line[operation, places])
+        lines.append(f"  {_format_places(places)}{suffix}: {description}")
+    hidden_count = len(lines) - SHOWN_LINES
+    if hidden_count <= 1:
+        return lines
+    return [*lines[:SHOWN_LINES], f"  and {hidden_count} more, see the tasks above"]
+
+
+def _rank_line(line: tuple[_Operation, frozenset[str]]) -> tuple[bool, bool, bool]:
+    """Sort interruptions first, so that they are never cut off, and the cluster and the control node after hosts."""
+    operation, places = line
+    return operation.action not in INTERRUPTIONS, CONTROL_NODE in places, CLUSTER in places
+
+
+def _select_shown_changes(run: Run) -> Iterator[Change]:
+    """Leave out the changes of failed hosts, and those that are only a part of another change."""
+    absent_hosts = {*run.left_out, *run.lost}
+    started = {change.key for change in run.changes if change.kind == "component" and change.action == "start"}
+    built_hosts = {host for host, _kind, _name in started if host in run.new}
+    system_changes = {change.key for change in run.changes if change.kind == "system"}
+    for change in run.changes:
+        if change.host in absent_hosts:
+            continue
+        if change.host in built_hosts and change.kind != "component":
+            continue
+        if change.kind == TASK and system_changes.intersection(change.serves):
+            continue
+        if change.key in started and change.action == "update":
+            continue
+        yield change
+
+
+def _split_into_items(change: Change, *, is_new: bool) -> Iterator[tuple[_Operation, str]]:
+    """Yield the operations and names under which a change appears in the summary. Most changes have one."""
     if change.action in ACTIONS:
-        yield _Line(change.action), ACTIONS[change.action]
+        yield _Operation(change.action), ACTIONS[change.action]
     elif phrase := PHRASES.get((change.kind, change.name)):
-        yield _Line(change.action), phrase.format(action=change.action.replace("_", " "))
+        yield _Operation(change.action), phrase.format(action=change.action.replace("_", " "))
     elif change.kind == TASK and change.host == CONTROL_NODE and 0 < len(change.details) <= SHOWN_NAMES:
-        yield from ((_Line(detail), detail) for detail in change.details)
+        for detail in change.details:
+            yield _Operation(detail), detail
     elif change.kind in (TASK, "etcd"):
-        yield _Line(change.task.name), change.task.name[:1].lower() + change.task.name[1:]
+        task_name = change.task.name
+        yield _Operation(task_name), task_name[:1].lower() + task_name[1:]
     else:
-        yield _Line(change.action, change.kind, change.reason, is_new and change.kind == "component"), change.name
+        is_new_component = is_new and change.kind == "component"
+        yield _Operation(change.action, change.kind, change.reason, is_new_component), change.name
 
 
-def _with_few_reasons(hosts: dict[tuple[_Line, str], set[str]]) -> dict[tuple[_Line, str], set[str]]:
-    """Each host may have a reason of its own. Those of the fewest hosts share a line."""
-    reasons: dict[tuple[_Line, str], list[_Line]] = {}
-    for line, name in sorted(hosts, key=lambda one: -len(hosts[one])):
-        if line.kind:
-            reasons.setdefault((dataclasses.replace(line, reason=""), name), []).append(line)
-    rare = {(line, name) for (_line, name), found in reasons.items() if len(found) > SHOWN_REASONS for line in found[SHOWN_REASONS - 1 :]}
-    merged: dict[tuple[_Line, str], set[str]] = {}
-    for (line, name), places in hosts.items():
-        shown = dataclasses.replace(line, reason="various reasons") if (line, name) in rare else line
-        merged.setdefault((shown, name), set()).update(places)
+def _merge_rare_reasons(hosts_by_item: _HostsByItem) -> _HostsByItem:
+    """Merge the reasons that the fewest hosts have, because each host may have a reason of its own."""
+    most_common_first = sorted(hosts_by_item, key=lambda item: len(hosts_by_item[item]), reverse=True)
+    variants: dict[tuple[_Operation, str], list[tuple[_Operation, str]]] = {}
+    for operation, name in most_common_first:
+        if operation.kind:
+            without_reason = dataclasses.replace(operation, reason="")
+            variants.setdefault((without_reason, name), []).append((operation, name))
+
+    rare_items = set()
+    for items in variants.values():
+        if len(items) > SHOWN_REASONS:
+            rare_items.update(items[SHOWN_REASONS - 1 :])
+
+    merged: _HostsByItem = {}
+    for item, hosts in hosts_by_item.items():
+        operation, name = item
+        if item in rare_items:
+            operation = dataclasses.replace(operation, reason="various reasons")
+        merged.setdefault((operation, name), set()).update(hosts)
     return merged
 
 
-def _place(hosts: Collection[str]) -> str:
-    shared = [word for place, word in ((CLUSTER, "cluster"), (CONTROL_NODE, "control node")) if place in hosts]
-    return ", ".join(filter(None, [show_hosts(set(hosts) - {CLUSTER, CONTROL_NODE}, most=SHOWN_HOSTS), *shared]))
+def _format_places(places: Collection[str]) -> str:
+    parts = []
+    if hosts := set(places) - {CLUSTER, CONTROL_NODE}:
+        parts.append(show_hosts(hosts, most=SHOWN_HOSTS))
+    if CLUSTER in places:
+        parts.append("cluster")
+    if CONTROL_NODE in places:
+        parts.append("control node")
+    return ", ".join(parts)
 
 
-def _words(line: _Line, names: Sequence[str]) -> str:
-    listed, action = ", ".join(map(one_line, names)), one_line(line.action.replace("_", " "))
-    if not line.kind:
+def _describe_operation(operation: _Operation, names: Sequence[str]) -> str:
+    listed = ", ".join(one_line(name) for name in names)
+    if not operation.kind:
         return listed
-    if line.kind in LISTED:
-        return f"{action} {listed}" + (f" ({one_line(line.reason)})" if line.reason else "")
-    kind = line.kind if len(names) == 1 else PLURALS.get(line.kind, f"{line.kind}s")
-    return f"{action} {len(names)} {kind}" if len(names) > SHOWN_NAMES and line.kind not in NAMED else f"{action} {kind} {listed}"
+    action = one_line(operation.action.replace("_", " "))
+    if operation.kind in LISTED:
+        reason = f" ({one_line(operation.reason)})" if operation.reason else ""
+        return f"{action} {listed}{reason}"
+    kind = operation.kind
+    if len(names) != 1:
+        kind = PLURALS.get(kind, f"{kind}s")
+    if len(names) > SHOWN_NAMES and operation.kind not in NAMED:
+        return f"{action} {len(names)} {kind}"
+    return f"{action} {kind} {listed}"

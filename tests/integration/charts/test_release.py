@@ -254,7 +254,7 @@ def test_plan_depends_on_the_inputs_and_not_on_generated_values(node):
     def plan(word):
         node.run({"word": word}, then=[{"ansible.builtin.raw": f"cp {node.folder}/tmp/*/quorate/journal {node.folder}"}])
         *_earlier, (_id, _task, changes) = _journal.parse((node.folder / "journal").read_bytes().splitlines(keepends=True))
-        assert _summary.change_lines(_summary.Run(changes)) == [f"  cluster: upgrade release {node.namespace}/shop"]
+        assert _summary.format_changes(_summary.Run(changes)) == [f"  cluster: upgrade release {node.namespace}/shop"]
         return _plan_file.build_document(changes, key=b"key", cluster="test", playbook="site", hooks={})
 
     approved = plan(VAULTED)

@@ -131,6 +131,6 @@ def test_login(variables: dict[str, str], destination: str) -> None:
 def test_inventory_options(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / "my cluster").mkdir()
     monkeypatch.chdir(tmp_path)
-    assert _failure.inventory_options([str(tmp_path / "my cluster"), "m1,"]) == "-i 'my cluster' -i m1,"
+    assert _failure.format_inventory_options([str(tmp_path / "my cluster"), "m1,"]) == "-i 'my cluster' -i m1,"
     monkeypatch.chdir("/usr/share")
-    assert _failure.inventory_options(["/etc"]) == "-i /etc"
+    assert _failure.format_inventory_options(["/etc"]) == "-i /etc"

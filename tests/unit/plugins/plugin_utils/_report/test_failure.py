@@ -31,7 +31,7 @@ NOT_READY = {
     ],
 )
 def test_report(result: dict[str, Any], words: list[str]) -> None:
-    text = _failure.report({"m2": result}, command="ansible-playbook x.yml")
+    text = _failure.format_report({"m2": result}, command="ansible-playbook x.yml")
     assert [word for word in words if word not in text] == []
     assert text.endswith("\n  ansible-playbook x.yml")
 
@@ -48,17 +48,17 @@ def test_report(result: dict[str, Any], words: list[str]) -> None:
     ],
 )
 def test_report_lists_restarted_components_after_the_failures(restarted: list[str], lines: list[str]) -> None:
-    lines_of_report = _failure.report({"m2": {"msg": "no"}}, command="x", restarted=restarted).splitlines()
+    lines_of_report = _failure.format_report({"m2": {"msg": "no"}}, command="x", restarted=restarted).splitlines()
     assert lines_of_report[:-2] == ["m2: no", *lines]
     assert lines_of_report[-2].startswith("Hosts that were not reached yet")
 
 
 def test_command_to_resume() -> None:
     assert (
-        _failure.command(["upgrade.yml"], inventories=["in ventories/a"], limit="w*", version="1.37.1")
+        _failure.format_command(["upgrade.yml"], inventories=["in ventories/a"], limit="w*", version="1.37.1")
         == "ansible-playbook -i 'in ventories/a' --limit 'w*' upgrade.yml -e cluster_version=1.37.1"
     )
     assert (
-        _failure.command(["site.yml"], inventories=["a"], limit="", version="1.37.1")
+        _failure.format_command(["site.yml"], inventories=["a"], limit="", version="1.37.1")
         == "ansible-playbook -i a site.yml -e cluster_version=1.37.1"
     )

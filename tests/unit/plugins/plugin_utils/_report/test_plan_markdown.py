@@ -23,7 +23,7 @@ def test_equal_hosts_share_a_section():
 
 def test_different_hosts_fit_into_a_comment():
     text = render(_journal.Change(host, "file", f"/etc/{host}", "write") for host in HOSTS)
-    assert len(text.encode()) <= _plan_markdown.MOST_BYTES
+    assert len(text.encode()) <= _plan_markdown.MAX_BYTES
     assert text.endswith(_plan_markdown.CUT)
 
 

@@ -26,23 +26,23 @@ RESTART = [ComponentStep("write", "/etc/web"), ComponentStep("restart", "web.ser
 )
 def test_message_before_a_restart(ready: Ready, checks: str) -> None:
     web = Component(name="web", ready=ready)
-    assert _progress.before("m2", [web], [RESTART]) == [f"m2: web is restarted, then waited for: {checks}"]
+    assert _progress.describe_interruptions("m2", [web], [RESTART]) == [f"m2: web is restarted, then waited for: {checks}"]
 
 
 @pytest.mark.parametrize(("timeout", "message"), [(0, "m2: web is stopped"), (10, "m2: web is stopped (10 s at most)")])
 def test_message_before_a_stop(timeout: float, message: str) -> None:
     web = Component(name="web", state="absent", stop_timeout=timeout)
-    assert _progress.before("m2", [web], [[ComponentStep("stop", "web.service"), ComponentStep("remove", "/etc/web")]]) == [message]
+    assert _progress.describe_interruptions("m2", [web], [[ComponentStep("stop", "web.service"), ComponentStep("remove", "/etc/web")]]) == [message]
 
 
 def test_no_message_without_a_restart() -> None:
     web = Component(name="web")
-    assert _progress.before("m2", [web, web], [[], [ComponentStep("start", "web.service")]]) == []
+    assert _progress.describe_interruptions("m2", [web, web], [[], [ComponentStep("start", "web.service")]]) == []
 
 
 def test_message_after_a_restart() -> None:
     restarts = {"etcd": {"at": 1.0, "seconds": 2.345}, "\x1b[2J": {"at": 1.0, "seconds": 1}}
-    assert _progress.after("m2", restarts, [Component(name="etcd")]) == ["m2: etcd is ready again after 2.3 s"]
+    assert _progress.describe_recoveries("m2", restarts, [Component(name="etcd")]) == ["m2: etcd is ready again after 2.3 s"]
 
 
 @pytest.mark.parametrize(
@@ -54,10 +54,10 @@ def test_message_after_a_restart() -> None:
     ],
 )
 def test_reasons_of_a_host_stay_text(reasons, lines) -> None:
-    assert _progress.explanations("m2", _progress.reasons(reasons, [Component(name="etcd")])) == lines
+    assert _progress.describe_reasons("m2", _progress.parse_reasons(reasons, [Component(name="etcd")])) == lines
 
 
 def test_host_cannot_fill_the_history() -> None:
     returned = {"kubelet": "x" * 100_000, **{f"other-{number}": "changed" for number in range(1000)}}
-    kept = _progress.reasons(returned, [Component(name="kubelet"), Component(name="containerd")])
+    kept = _progress.parse_reasons(returned, [Component(name="kubelet"), Component(name="containerd")])
     assert {name: len(reason) for name, reason in kept.items()} == {"kubelet": 300}

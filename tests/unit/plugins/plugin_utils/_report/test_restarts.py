@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._restar
     ],
 )
 def test_most_at_once(spans: list[tuple[float, float]], most: int) -> None:
-    assert _restarts.most_at_once(Restart("m1", "etcd", at, seconds) for at, seconds in spans) == most
+    assert _restarts.count_max_concurrent(Restart("m1", "etcd", at, seconds) for at, seconds in spans) == most
 
 
 @pytest.mark.parametrize(
@@ -31,13 +31,13 @@ def test_most_at_once(spans: list[tuple[float, float]], most: int) -> None:
 )
 def test_clock_skew_is_corrected(skews: dict[str, float], most: int) -> None:
     at = {"m1": 100.0, "m2": 98.0}
-    restarts = _restarts.restarts(
+    restarts = _restarts.collect_restarts(
         {
             host: {"restarts": {"etcd": {"at": moment, "seconds": 4.0}}, **({"clock_skew": skews[host]} if skews else {})}
             for host, moment in at.items()
         }
     )
-    assert _restarts.most_at_once(restarts) == most
+    assert _restarts.count_max_concurrent(restarts) == most
 
 
 def test_summary() -> None:
@@ -46,9 +46,9 @@ def test_summary() -> None:
         "m2": {"restarts": {"etcd": {"at": 10.0, "seconds": 3.5}}},
         "w1": {},
     }
-    restarts = _restarts.restarts(observations)
+    restarts = _restarts.collect_restarts(observations)
     assert [(restart.host, restart.component) for restart in restarts] == [("m2", "etcd"), ("m1", "etcd"), ("m1", "kubelet")]
-    assert _restarts.summary(restarts) == [
+    assert _restarts.summarize(restarts) == [
         "etcd: restarted on m2, m1; not ready for 3.5 s at most (m2), 1 at a time",
         "kubelet: restarted on m1; not ready for 2.0 s at most (m1), 1 at a time",
     ]

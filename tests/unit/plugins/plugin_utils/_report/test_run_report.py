@@ -29,7 +29,7 @@ NEXT = "Next: remove the cause, then run the same command again."
     ],
 )
 def test_stages(paths: list[str], stages: list[str]) -> None:
-    assert [str(stage) for stage in _run_report.stages(paths)] == stages
+    assert [str(stage) for stage in _run_report.number_stages(paths)] == stages
 
 
 @pytest.mark.parametrize(
@@ -66,7 +66,7 @@ def test_start_of_a_play(hosts: Sequence[str], done: int, total: int, line: str)
     ],
 )
 def test_long_tasks(running: list[Started], since: float, now: float, lines: list[str]) -> None:
-    assert _run_report.long_tasks(running, since=since, now=now, interval=20.0) == lines
+    assert _run_report.describe_long_tasks(running, since=since, now=now, interval=20.0) == lines
 
 
 @pytest.mark.parametrize(
@@ -81,7 +81,7 @@ def test_long_tasks(running: list[Started], since: float, now: float, lines: lis
     ],
 )
 def test_message(result: Mapping[str, Any], message: str) -> None:
-    assert _run_report.message(result) == message
+    assert _run_report.extract_message(result) == message
 
 
 @pytest.mark.parametrize(
@@ -116,7 +116,7 @@ def test_message(result: Mapping[str, Any], message: str) -> None:
     ],
 )
 def test_summary_of_a_failed_run(done: list[str], failures: list[Failure], lines: list[str]) -> None:
-    assert _run_report.summary(done, failures, seconds=2.0, check=False) == lines
+    assert _run_report.summarize(done, failures, seconds=2.0, check=False) == lines
 
 
 @pytest.mark.parametrize(
@@ -128,7 +128,7 @@ def test_summary_of_a_failed_run(done: list[str], failures: list[Failure], lines
     ],
 )
 def test_duration(seconds: float, words: str) -> None:
-    assert _run_report.duration(seconds) == words
+    assert _run_report.format_duration(seconds) == words
 
 
 @pytest.mark.parametrize(
@@ -141,5 +141,5 @@ def test_duration(seconds: float, words: str) -> None:
     ],
 )
 def test_command_that_has_done_its_work_is_not_repeated_after_a_failure(action: str, result: Mapping[str, Any], command: str) -> None:
-    then = _run_report.next_step(f"quorate.kubernetes.{action}", result)
-    assert f"then {command}" in _run_report.summary([], [Failure("m1", "Later", "failed")], seconds=1, check=False, then=then)[-1]
+    then = _run_report.suggest_next_step(f"quorate.kubernetes.{action}", result)
+    assert f"then {command}" in _run_report.summarize([], [Failure("m1", "Later", "failed")], seconds=1, check=False, then=then)[-1]

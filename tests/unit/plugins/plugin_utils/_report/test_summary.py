@@ -53,21 +53,21 @@ def task(host, name, **more):
     ],
 )
 def test_changes(changes, given, lines):
-    assert _summary.lines(_summary.Run(changes, **given))[1:] == [f"  {line}" for line in lines]
+    assert _summary.format_summary(_summary.Run(changes, **given))[1:] == [f"  {line}" for line in lines]
 
 
 def test_run_without_changes_is_one_line():
-    assert _summary.lines(_summary.Run()) == ["No changes."]
+    assert _summary.format_summary(_summary.Run()) == ["No changes."]
 
 
 def test_changes_of_a_failed_host_are_not_claimed():
-    lines = _summary.lines(_summary.Run([component("w1", "kubelet", "start")], left_out=["w1"], lost=["w2"]))
+    lines = _summary.format_summary(_summary.Run([component("w1", "kubelet", "start")], left_out=["w1"], lost=["w2"]))
     assert [line.rpartition(": ")[2] for line in lines] == ["No changes on the hosts that the run has compared.", "w1", "w2"]
 
 
 def test_only_restarts_have_a_downtime():
     changes = [component("m1", "etcd", "restart", downtime=(1.0, 2.5)), component("m1", "kubelet", "start")]
-    assert _summary.lines(_summary.Run(changes))[-2:] == [
+    assert _summary.format_summary(_summary.Run(changes))[-2:] == [
         "Downtime:",
         "  etcd: restarted on m1; not ready for 2.5 s at most (m1), 1 at a time",
     ]
@@ -77,7 +77,7 @@ def test_length_does_not_depend_on_the_hosts():
     hosts = [f"w{number}" for number in range(2000)]
     changes = [component(host, "kubelet", "restart", reason=f"changed: /{host}", downtime=(1.0, 1.0)) for host in hosts]
     changes += [Change(host, "file", f"/{host}", "write") for host in hosts]
-    lines = _summary.lines(_summary.Run(changes))
+    lines = _summary.format_summary(_summary.Run(changes))
     assert len(lines) < 50
     assert max(map(len, lines)) < 200
     assert lines[3].endswith("more: restart kubelet (various reasons)")
