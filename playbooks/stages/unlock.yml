@@ -12,7 +12,7 @@
       ansible.builtin.import_tasks: ../tasks/steps.yml
       vars: {__cluster_stages: [after_changes], __cluster_mode: once}
 
-# A run that ends before this stage is recorded as failed. Its keepers release the lock then.
+# A run that ends before this stage is recorded as failed. Its renewers release the lock then.
 - name: Release the run lock
   hosts: localhost:all
   strategy: ansible.builtin.linear

@@ -19,7 +19,15 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host imp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base, _host_action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _folder, _holder, _keeper, _run_lock, _ssh_key
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import (
+    _claim,
+    _holder,
+    _lock_directory,
+    _renewer,
+    _run_lock,
+    _ssh_key,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock._lock_directory import LockDirectory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document, _files, _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 
@@ -36,74 +44,94 @@ READ_SECONDS = 15
 RELEASE_SECONDS = 10
 
 
-def _lacks_majority(folder: _folder.Folder) -> str:
-    """Which hosts the run lacks for a majority; empty if it has one."""
-    hosts, missing = folder.hosts(), folder.missing()
-    if not hosts or 2 * len(missing) < len(hosts):
-        return ""
-    causes = "; ".join(f"{host}: {cause.rstrip('.')}" for host, cause in missing.items())
-    return f"This run holds the run lock on only {len(hosts) - len(missing)} of {len(hosts)} masters and etcd members ({causes})."
-
-
-def _note_silence(host: str, answer: _claim.Answer) -> None:
-    with _memory.changing() as memory:
-        memory.silent[host] = answer.cause
-
-
 class ActionModule(_host_action.HostAction):
-    """Take, check or release the lock."""
+    """Take, check or release the run lock. A task that loops over hosts can stop when the result has C(enough)."""
 
     ERRORS = (_local.LocalError,)
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = _arguments.validate(self, ARGUMENT_SPEC)
-        take = self._read if self._task.check_mode else self._take
-        verb = {"claimed": take, "held": self._check, "read": self._read, "released": self._release}[arguments["state"]]
-        return {"changed": False, "enough": True, **verb(_folder.of_this_run(), arguments, task_vars)}
+        state = arguments["state"]
+        lock = _lock_directory.get_current()
+        result: dict[str, Any] = {"changed": False, "enough": True}
+        if state == "held":
+            if arguments["majority"]:
+                _require_majority(lock, wait=arguments["wait"])
+        elif state == "released":
+            self._release(lock, task_vars)
+        elif state == "read" or self._task.check_mode:
+            result.update(self._read_records(arguments, task_vars))
+        else:
+            result.update(self._take(lock, arguments, task_vars))
+        return result
 
-    def _take(self, folder: _folder.Folder, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        cluster, host = _run_plan.load().cluster, arguments["host"]
-        claim = folder.claim()
+    def _take(self, lock: LockDirectory, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Put the claim on one host, start its renewer, and take in the records of the host."""
+        host = arguments["host"]
+        cluster = _run_plan.load().cluster
+        claim = lock.read_claim()
         if not claim:
-            chosen = set(task_vars["ansible_play_hosts_all"]).intersection(cluster.inventory)
-            run = f"{time_stamp()}-{secrets.token_hex(4)}"
-            claim = _claim.Claim(run, _holder.of_this_run(task_vars), sorted(chosen) if chosen <= set(cluster.only_workers) else ())
+            play_hosts = set(task_vars["ansible_play_hosts_all"]).intersection(cluster.inventory)
+            workers = sorted(play_hosts) if play_hosts.issubset(cluster.only_workers) else []
+            run_id = f"{time_stamp()}-{secrets.token_hex(4)}"
+            claim = _claim.Claim(run_id, _holder.describe_run(task_vars), workers)
         # The playbook heal asks again, with other members.
-        folder.begin(claim, hosts=cluster.lock)
-        if folder.keeper(host).exists():
+        lock.begin(claim, hosts=cluster.lock)
+        if lock.get_renewer_file(host).exists():
             return {"enough": bool(claim.workers) and host in _memory.read().with_records}
+
         self._use_pipelining()
-        answer, asked = self._wait_for_claim(claim, host=host)
-        folder.answered(host, answer, asked=asked)
-        # It is not asked again, because it may have refused a password.
-        if answer.cause:
-            _note_silence(host, answer)
-            return {"enough": False, "warnings": [f"The run lock was not taken on {host}: {answer.cause.rstrip('.')}."]}
+        answer, asked_at = self._wait_for_claim(claim, host=host)
+        lock.save_answer(host, answer, asked_at=asked_at)
+        if answer.error:
+            # The host is not asked again, because it may have refused a password.
+            _remember_unreachable(host, answer.error)
+            warning = f"The run lock was not taken on {host}: {answer.error.rstrip('.')}."
+            return {"enough": False, "warnings": [warning]}
+
         document = _document.verified(answer.records, secrets=_memory.read().secrets)
-        records = answer.records if document or not answer.records else None
-        _keeper.Keeper(claim, host=host, folder=folder, ask=self._ask, join=_memory.joined, records=records).start(
-            process=_run_lock.this_run(), alone=lambda: _ssh_key.own_key(self._connection)
+        is_foreign = bool(answer.records) and document is None
+        renewer = _renewer.LockRenewer(
+            claim,
+            host=host,
+            directory=lock,
+            run_script=self._run_script,
+            merge=_memory.joined,
+            records=None if is_foreign else answer.records,
         )
+        renewer.start(
+            process=_run_lock.get_ansible_pid(), release_context=lambda: _ssh_key.provide_key(self._connection)
+        )
+        result = self._update_records(answer, arguments, task_vars)
         # An empty host has no records, so a run on workers goes on to the next one.
-        return {"enough": bool(claim.workers and document), **self._follow(answer, arguments, task_vars)}
+        return {"enough": bool(claim.workers and document), **result}
 
-    def _read(self, _lock: _folder.Folder, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """A run stores new records on every host that it reaches, so a majority of hosts with records is enough."""
-        hosts, memory, result = _run_plan.load().cluster.lock, _memory.read(), {}
-        if not memory.secrets or 2 * len(set(memory.with_records).intersection(hosts)) > len(hosts):
-            return {}
-        if arguments["host"] not in {*memory.with_records, *memory.silent}:
-            self._use_pipelining()
-            answer = self._ask(_claim.script(_claim.Claim("", {}), "read"), seconds=READ_SECONDS)
-            if answer.cause:
-                _note_silence(arguments["host"], answer)
-            else:
-                result = self._follow(answer, arguments, task_vars)
-        return {"enough": False, **result}
+    def _read_records(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Take in the records of one host without claiming it."""
+        host = arguments["host"]
+        lock_hosts = _run_plan.load().cluster.lock
+        memory = _memory.read()
+        # A run stores new records on every host that it reaches, so a majority of hosts with records is enough.
+        already_read = set(memory.with_records).intersection(lock_hosts)
+        if not memory.secrets or 2 * len(already_read) > len(lock_hosts):
+            return {"enough": True}
+        if host in memory.with_records or host in memory.silent:
+            return {"enough": False}
 
-    def _follow(self, answer: _claim.Answer, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """Bring the records of the control node up to those of a host."""
-        host, directory = arguments["host"], _cluster_topology.of(task_vars)["directory"]
+        self._use_pipelining()
+        script = _claim.build_script(_claim.Claim(run="", holder={}), "read")
+        answer = self._run_script(script, seconds=READ_SECONDS)
+        if answer.error:
+            _remember_unreachable(host, answer.error)
+            return {"enough": False}
+        return {"enough": False, **self._update_records(answer, arguments, task_vars)}
+
+    def _update_records(
+        self, answer: _claim.Answer, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]
+    ) -> dict[str, Any]:
+        """Bring the records of the control node up to those of a host. Return the warnings of the task, if any."""
+        host = arguments["host"]
+        directory = _cluster_topology.of(task_vars)["directory"]
         document = _document.verified(answer.records, secrets=_memory.read().secrets)
         update = _files.update(directory, document.records if document else {}, source="the cluster")
         with _memory.changing() as memory:
@@ -115,60 +143,90 @@ class ActionModule(_host_action.HostAction):
             elif answer.records:
                 memory.unverified.append(host)
         if update.changed:
-            said = f"{host} has a newer {', '.join(update.changed)}. {directory} is up to date now."
+            message = f"{host} has a newer {', '.join(update.changed)}. {directory} is up to date now."
             if not arguments["update"]:
-                raise _base.Refused(f"{said} Nothing else was changed. Run again.")
-            self._display.display(said)
+                raise _base.Refused(f"{message} Nothing else was changed. Run again.")
+            self._display.display(message)
         return {"warnings": update.warnings} if update.warnings else {}
 
     def _wait_for_claim(self, claim: _claim.Claim, *, host: str) -> tuple[_claim.Answer, float]:
-        """The answer of a host, and when it was asked. Another claim is waited out, unless its renewal shows that its run lives."""
-        first, end = None, time.monotonic() + _claim.LIFE_SECONDS + _claim.RENEWAL_SECONDS
+        """Ask a host for the claim. Return its answer, and when it was asked.
+
+        If another run has a claim, wait until that expires. Fail as soon as a renewal shows that the other run lives.
+        """
+        deadline = time.monotonic() + _claim.LIFE_SECONDS + _claim.RENEWAL_SECONDS
+        first_answer = None
         while True:
-            asked, answer = time.time(), self._ask(_claim.script(claim))
+            asked_at = time.time()
+            answer = self._run_script(_claim.build_script(claim))
             if not answer.holder:
-                return answer, asked
-            if not first:
-                first = answer
+                return answer, asked_at
+            if first_answer is None:
+                first_answer = answer
                 self._display.display(
-                    f"{host} has a lock of {answer.holder}. If that run has died, its lock expires within {_claim.LIFE_SECONDS} s."
+                    f"{host} has a lock of {answer.holder}. "
+                    f"If that run has died, its lock expires within {_claim.LIFE_SECONDS} s."
                 )
-            elif answer != first or time.monotonic() > end:
+            elif answer != first_answer or time.monotonic() > deadline:
                 raise _base.Refused(
-                    f"Another run is at work on this cluster: {answer.holder} (as {host} says). Wait for that run or stop it, and then run again. "
-                    "Nothing was changed."
+                    f"Another run is at work on this cluster: {answer.holder} (as {host} says). "
+                    "Wait for that run or stop it, and then run again. Nothing was changed."
                 )
             time.sleep(1)
 
-    def _ask(self, script: bytes, *, seconds: int = ANSWER_SECONDS) -> _claim.Answer:
+    def _run_script(self, script: bytes, *, seconds: int = ANSWER_SECONDS) -> _claim.Answer:
         try:
             with _host_action.limit_time(seconds):
-                done = _host_action.run_on_connection(self, lambda: self._low_level_execute_command("sh", in_data=script), variables={})
+                result = _host_action.run_on_connection(
+                    self, lambda: self._low_level_execute_command("sh", in_data=script), variables={}
+                )
         except _host_action.NoAnswer:
-            return _claim.Answer(cause=f"it has not answered within {seconds} s")
+            return _claim.Answer(error=f"it has not answered within {seconds} s")
         except (AnsibleError, OSError) as error:
-            return _claim.Answer(cause=one_line(str(error)) or "it is unreachable")
-        return _claim.answer(done["stdout"], done["stderr"])
+            return _claim.Answer(error=one_line(str(error)) or "it is unreachable")
+        return _claim.parse_answer(result["stdout"], result["stderr"])
 
-    def _check(self, folder: _folder.Folder, arguments: Mapping[str, Any], _task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        hosts = folder.hosts()
-        # A host that has just rebooted gets its claim with the next renewal.
-        can_return = arguments["wait"] and 2 * sum(folder.keeper(host).exists() for host in hosts) > len(hosts)
-        if arguments["majority"] and not wait_until(lambda: not _lacks_majority(folder), timeout=_claim.LIFE_SECONDS * can_return):
-            raise _base.Refused(
-                f"{_lacks_majority(folder)} Another run may be at work on the others, so this one restarts no member and no API server. "
-                "Run again when they are reachable. If you are sure that no other run is at work, add -e cluster_lock_majority=false."
-            )
-        return {}
-
-    def _release(self, folder: _folder.Folder, _arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        if self._task.check_mode or not folder.claim():
-            return {}
+    def _release(self, lock: LockDirectory, task_vars: Mapping[str, Any]) -> None:
+        """Send the last records, and have the renewers release their claims."""
+        if self._task.check_mode or not lock.read_claim():
+            return
         self.perform_other("quorate.kubernetes.cluster_records", {}, dict(task_vars))
-        folder.finish(absent=sorted({*_run_plan.get_lost_hosts(task_vars), *_run_plan.get_left_out(task_vars)}))
-        with contextlib.ExitStack() as files:
-            keepers = [files.enter_context(folder.keeper(host).open("r+b")) for host in folder.held()]
-            shutil.rmtree(folder.path, ignore_errors=True)
-            # A CI job may end all processes as soon as Ansible has ended.
-            wait_until(lambda: all(map(try_lock, keepers)), timeout=RELEASE_SECONDS, poll=_keeper.POLL_SECONDS)
-        return {}
+        absent = {*_run_plan.get_lost_hosts(task_vars), *_run_plan.get_left_out(task_vars)}
+        lock.finish(absent=sorted(absent))
+        with contextlib.ExitStack() as stack:
+            paths = [lock.get_renewer_file(host) for host in lock.find_held_hosts()]
+            files = [stack.enter_context(path.open("r+b")) for path in paths]
+            shutil.rmtree(lock.path, ignore_errors=True)
+            # Wait until the renewers have ended, because a CI job may kill all processes as soon as Ansible has.
+            wait_until(lambda: all(map(try_lock, files)), timeout=RELEASE_SECONDS, poll=_renewer.POLL_SECONDS)
+
+
+def _require_majority(lock: LockDirectory, *, wait: bool) -> None:
+    """Fail unless the run can rely on its claims on most hosts."""
+    hosts = lock.read_hosts()
+    renewed_hosts = [host for host in hosts if lock.get_renewer_file(host).exists()]
+    # A host that has just rebooted gets its claim back with the next renewal.
+    can_recover = 2 * len(renewed_hosts) > len(hosts)
+    timeout = _claim.LIFE_SECONDS if wait and can_recover else 0
+    if not wait_until(lambda: not _describe_missing_majority(lock), timeout=timeout):
+        raise _base.Refused(
+            f"{_describe_missing_majority(lock)} Another run may be at work on the others, "
+            "so this one restarts no member and no API server. Run again when they are reachable. "
+            "If you are sure that no other run is at work, add -e cluster_lock_majority=false."
+        )
+
+
+def _describe_missing_majority(lock: LockDirectory) -> str:
+    """Say which hosts the run lacks for a majority. Return an empty text if it has one."""
+    hosts = lock.read_hosts()
+    missing = lock.find_missing_claims()
+    if not hosts or 2 * len(missing) < len(hosts):
+        return ""
+    held_count = len(hosts) - len(missing)
+    causes = "; ".join(f"{host}: {cause.rstrip('.')}" for host, cause in missing.items())
+    return f"This run holds the run lock on only {held_count} of {len(hosts)} masters and etcd members ({causes})."
+
+
+def _remember_unreachable(host: str, error: str) -> None:
+    with _memory.changing() as memory:
+        memory.silent[host] = error

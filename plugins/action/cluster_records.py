@@ -14,7 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host imp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _folder, _keeper
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _lock_directory, _renewer
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document, _files, _memory, _version_record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
 
@@ -27,7 +27,7 @@ def _has_binaries(plan: _model.Plan) -> bool:
 
 
 class ActionModule(_base.LocalAction):
-    """Hand the records to the keepers of the lock, and wait until they have sent them."""
+    """Hand the records to the renewers of the lock, and wait until they have sent them."""
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "backup": {"type": "str", "choices": ["none", "snapshot", "whole"], "default": "none"},
@@ -36,8 +36,8 @@ class ActionModule(_base.LocalAction):
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        lock = _folder.of_this_run()
-        if self._task.check_mode or not lock.claim() or not _memory.read().secrets:
+        lock = _lock_directory.get_current()
+        if self._task.check_mode or not lock.read_claim() or not _memory.read().secrets:
             return {"records": []}
         topology, plan = _cluster_topology.of(task_vars), _run_plan.load()
         try:
@@ -57,6 +57,6 @@ class ActionModule(_base.LocalAction):
                 new = _document.with_drill_passed(new, snapshot=arguments["drill_snapshot"], now=int(time.time()))
             memory.found = new
         lock.offer(memory.signed(), replaces_foreign=memory.checked)
-        held = lock.held()
-        wait_until(lambda: all(map(lock.has_seen_offer, held)), timeout=WAIT_SECONDS, poll=_keeper.POLL_SECONDS)
+        held = lock.find_held_hosts()
+        wait_until(lambda: all(map(lock.has_seen_offer, held)), timeout=WAIT_SECONDS, poll=_renewer.POLL_SECONDS)
         return {"records": sorted(new.records)}

@@ -143,8 +143,8 @@ class Diagnosis:
         for host in results.keys() - runs.keys():
             archive.lacks("history", _reason(results[host]), [host])
         if runs:
-            records = _history.merged((run for own in runs.values() for run in own), most=self._arguments["history_length"])
-            archive.add_text("history.txt", "\n".join([*_history.lines(archive.redacted(records)), ""]))
+            records = _history.merge_records((run for own in runs.values() for run in own), limit=self._arguments["history_length"])
+            archive.add_text("history.txt", "\n".join([*_history.format_report(archive.redacted(records)), ""]))
         elif not results:
             archive.lacks("history", "no master and no etcd member has answered")
 

@@ -11,7 +11,7 @@ from typing import Any, ClassVar
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _lock_directory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state, _state, _state_plan
 
@@ -41,7 +41,7 @@ class ActionModule(_base.LocalAction):
 
     def _send(self, state: _state.State, *, required: str, problem: str) -> dict[str, Any]:
         # Without the lock, as in a check of the watcher, another run may be changing the folder.
-        parts = state.changed() if self._task.check_mode or _folder.of_this_run().claim() else []
+        parts = state.changed() if self._task.check_mode or _lock_directory.get_current().read_claim() else []
         if _state_plan.PKI in parts and not _memory.read().checked:
             return {"plan": [], "warnings": [UNCHECKED.format(pki=state.pki, remote=state.remote.path)]}
         plan = [f"send the CAs, keys and records to {state.remote.path}"] if parts else []

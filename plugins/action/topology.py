@@ -186,7 +186,7 @@ class ActionModule(_base.LocalAction):
             refused = refusal(found)
             return {**result, **refused, "msg": _awx.with_advice(refused["msg"], task_vars, folder=beside)}
         if arguments["lock"] and folder and not self._task.check_mode:
-            lock_problem = _run_lock.acquire(Path(folder), process=_run_lock.this_run())
+            lock_problem = _run_lock.acquire(Path(folder), process=_run_lock.get_ansible_pid())
             if lock_problem:
                 return {**result, "failed": True, "msg": lock_problem}
             _inventory_records.forget_replacements(inventory, folder=folder)

@@ -16,7 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _awx, _c
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record, _tokens
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _lock_directory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _memory, _version_record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
@@ -53,7 +53,7 @@ class ActionModule(_host_action.HostAction):
         result: dict[str, Any] = {"changed": False, "enough": True}
         arguments = _arguments.validate(self, ARGUMENT_SPEC)
         memory = _memory.read()
-        claim = _folder.of_this_run().claim()
+        claim = _lock_directory.get_current().read_claim()
         if arguments["provisional"] and memory.is_outdated:
             return result
         if claim and memory.heard_for == claim.run and not arguments["again"]:

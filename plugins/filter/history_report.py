@@ -48,7 +48,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import p
 
 
 def history_report(_input: Sequence[Any], *, most: int) -> list[str]:
-    return _history.lines(_history.merged(plain(_input), most=int(most)))
+    return _history.format_report(_history.merge_records(plain(_input), limit=int(most)))
 
 
 class FilterModule:

@@ -92,7 +92,7 @@ class ControlNode:
         return self
 
     def crash(self):
-        """End the run with its keepers, which have its command line."""
+        """End the run with its renewers, which have its command line."""
         if not self.process:
             return
         kill_process_tree(self.process.pid)

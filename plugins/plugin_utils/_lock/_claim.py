@@ -1,9 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the claim of a run on one host. The claims on the masters and members of etcd are the lock of a cluster.
+"""Private to quorate.kubernetes: the claim of a run on one host.
 
-The host runs a shell script instead of a module, because a claim is also given back after Ansible has ended and deleted what it builds modules with.
+Together, the claims on the masters and members of etcd are the run lock of a cluster. The host runs a shell script
+instead of a module, because a claim is also released after Ansible has ended and deleted what it builds modules with.
 Runs of different versions read each other's claims, so their path and lines must not change.
 """
 
@@ -13,7 +14,7 @@ import dataclasses
 import hashlib
 import json
 import shlex
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Literal
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _history_files
@@ -30,7 +31,7 @@ LIFE_SECONDS = 60
 SAVED = "saved"
 
 Verb = Literal["read", "take", "renew", "release"]
-"""The first two return the document with the records. C(read) claims nothing."""
+"""C(read) and C(take) return the document with the records of the cluster. C(read) claims nothing."""
 
 # The lines of a claim: the uptime at its last renewal, its holder, and a digest of each of its workers or "*".
 _SCRIPT = """
@@ -74,7 +75,8 @@ claim() {
     else
         save "$document" "$records" && echo records saved
     fi
-    mkdir -p "$claims" && printf '%s\\n' "$now" "$holder" "$hosts" >"$claims/.$run" && mv "$claims/.$run" "$claims/$run" && echo claim granted
+    mkdir -p "$claims" && printf '%s\\n' "$now" "$holder" "$hosts" >"$claims/.$run" &&
+        mv "$claims/.$run" "$claims/$run" && echo claim granted
 }
 umask 077
 claim </dev/null
@@ -83,12 +85,12 @@ claim </dev/null
 
 @dataclasses.dataclass(frozen=True)
 class Claim:
-    """What a run asks for.
+    """The request of a run for the lock.
 
     Attributes:
-        run: ID of the run, which begins with its time.
-        holder: who runs what, from where and since when.
-        workers: the only hosts that the run changes; empty if it may change all.
+        run: The ID of the run, which begins with its time.
+        holder: Who runs what, from where and since when.
+        workers: The only hosts that the run changes. Empty if it may change all.
     """
 
     run: str
@@ -98,29 +100,39 @@ class Claim:
 
 @dataclasses.dataclass(frozen=True)
 class Answer:
-    """What a host says to a claim.
+    """The answer of a host to a claim.
 
     Attributes:
-        cause: why the claim is not granted; empty if it is.
-        holder: the other run, if that is the cause.
-        renewed: changes whenever the other run renews its claim.
-        records: the document that the host has, or SAVED; empty if it has none.
+        error: Why the claim is not granted. Empty if it is.
+        holder: A description of the other run, if one holds the lock.
+        renewed: A value that changes whenever the other run renews its claim.
+        records: The document that the host has, or SAVED if it has stored the one that was sent. Empty if it has none.
     """
 
-    cause: str = ""
+    error: str = ""
     holder: str = ""
     renewed: str = ""
     records: str = ""
 
 
-def script(
-    claim: Claim, verb: Verb = "take", *, record: Mapping[str, Any] | None = None, document: str = "", former: str | None = None
+def build_script(
+    claim: Claim,
+    verb: Verb = "take",
+    *,
+    record: Mapping[str, Any] | None = None,
+    document: str = "",
+    former: str | None = None,
 ) -> bytes:
-    """The input for C(sh). It also stores the record of the run and the document with the records of the cluster, if the host belongs to one.
+    """Return the input for C(sh) on a host. Only a host that belongs to a cluster stores a record or a document.
 
-    With C(former), the host stores the document only in place of this one. Otherwise it returns the one that it has.
+    Args:
+        claim: The claim of this run.
+        verb: What to do with it.
+        record: The history record of this run, to be stored.
+        document: The signed records of the cluster, to be stored.
+        former: If given, the host stores the document only in place of this one. If it has another, it returns that.
     """
-    values = {
+    variables = {
         "verb": verb,
         "claims": DIRECTORY,
         "history": _history_files.DIRECTORY,
@@ -131,34 +143,46 @@ def script(
         "life": str(LIFE_SECONDS),
         "run": claim.run,
         "holder": json.dumps(claim.holder),
-        "hosts": "\n".join(map(digest, claim.workers)) or "*",
+        "hosts": "\n".join(hash_host_name(worker) for worker in claim.workers) or "*",
         "record": json.dumps(record) if record else "",
     }
-    return ("".join(f"{name}={shlex.quote(value)}\n" for name, value in values.items()) + _SCRIPT).encode()
+    assignments = "".join(f"{name}={shlex.quote(value)}\n" for name, value in variables.items())
+    return (assignments + _SCRIPT).encode()
 
 
-def digest(host: str) -> str:
-    """A short word for any name of a host."""
+def hash_host_name(host: str) -> str:
+    """Return a short ID of a host that is safe in the name of a file and in the script."""
     return hashlib.sha256(host.encode()).hexdigest()[:12]
 
 
-def answer(output: str, errors: str) -> Answer:
+def parse_answer(stdout: str, stderr: str) -> Answer:
     """Parse what the script has printed. A login shell may have printed other lines before."""
-    words = next((line for line in reversed(output.splitlines()) if line.startswith("claim ")), "").split(maxsplit=3)[1:]
+    lines = stdout.splitlines()
+    words = _find_value(reversed(lines), prefix="claim ").split(maxsplit=2)
     if words == ["granted"]:
-        return Answer(records=next((line[len("records ") :] for line in output.splitlines() if line.startswith("records ")), ""))
-    if words[:1] != ["held"]:
-        return Answer(cause=one_line(errors) or "it gave no answer")
-    _held, renewed, text, *_padding = [*words, "", ""]
+        return Answer(records=_find_value(lines, prefix="records "))
+    if not words or words[0] != "held":
+        return Answer(error=one_line(stderr) or "it gave no answer")
+    renewed = words[1] if len(words) > 1 else ""
+    holder_json = words[2] if len(words) > 2 else ""
     try:
-        holder = describe(json.loads(text))
+        holder = _describe_holder(json.loads(holder_json))
     except (ValueError, RecursionError):
-        holder = describe({})
-    return Answer(cause=f"it is held for {holder}", holder=holder, renewed=renewed)
+        holder = _describe_holder({})
+    return Answer(error=f"it is held for {holder}", holder=holder, renewed=renewed)
 
 
-def describe(holder: Any) -> str:
-    """The holder of a claim in words. A host may have returned anything."""
-    known = holder if isinstance(holder, Mapping) else {}
-    playbook, user, machine, since = (one_line(str(known.get(key) or "unknown")) for key in ("playbook", "user", "machine", "since"))
-    return f"{playbook} of {user} on {machine}, since {since}"
+def _find_value(lines: Iterable[str], *, prefix: str) -> str:
+    """Return the rest of the first line with this prefix, or an empty text."""
+    for line in lines:
+        if line.startswith(prefix):
+            return line.removeprefix(prefix)
+    return ""
+
+
+def _describe_holder(holder: Any) -> str:
+    """Describe the holder of a claim for a message. A host may have returned anything."""
+    if not isinstance(holder, Mapping):
+        holder = {}
+    text = {key: one_line(str(holder.get(key) or "unknown")) for key in ("playbook", "user", "machine", "since")}
+    return f"{text['playbook']} of {text['user']} on {text['machine']}, since {text['since']}"

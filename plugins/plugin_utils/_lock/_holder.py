@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: says who runs which playbook, from where and from which commit."""
+"""Private to quorate.kubernetes: finds out who runs which playbook, from where and from which commit."""
 
 from __future__ import annotations
 
@@ -18,31 +18,53 @@ USER_VARIABLES = ("GITLAB_USER_LOGIN", "GITHUB_ACTOR", "SUDO_USER")
 """Variables of the environment that name the person behind a shared account."""
 
 
-def of_this_run(variables: Mapping[str, Any]) -> dict[str, str]:
-    """Nothing verifies these values. Extra variables are left out, because they may be secrets."""
+def describe_run(variables: Mapping[str, Any]) -> dict[str, str]:
+    """Return what other users see of this run, in the lock and in the history.
+
+    Nothing verifies these values. Extra variables are left out, because they may be secrets.
+    """
     options = _ansible.command_line()
-    person = variables.get("awx_user_name") or next(filter(None, map(os.environ.get, USER_VARIABLES)), "")
+    playbooks = [os.path.basename(str(path)) for path in options.get("args") or ()]
+    inventory_directory = _cluster_topology.of(variables)["inventory_directory"]
+    awx_revision = str(variables.get("awx_project_revision") or "")
     return {
-        "user": str(person or _run_lock.user()),
+        "user": _find_person(variables),
         "machine": socket.gethostname(),
-        "since": _run_lock.now(),
-        "playbook": " ".join(os.path.basename(str(path)).removeprefix("quorate.kubernetes.") for path in options.get("args") or ()),
+        "since": _run_lock.format_now(),
+        "playbook": " ".join(name.removeprefix("quorate.kubernetes.") for name in playbooks),
         "limit": str(options.get("subset") or ""),
-        "commit": commit(_cluster_topology.of(variables)["inventory_directory"]) or str(variables.get("awx_project_revision") or "")[:12],
+        "commit": _describe_commit(inventory_directory) or awx_revision[:12],
     }
 
 
-def commit(directory: str) -> str:
-    """The Git commit of a folder, marked if tracked files differ from it. Empty outside a repository."""
-    head = _git(directory, "rev-parse", "--short=12", "HEAD")
-    return f"{head} (modified)" if head and _git(directory, "status", "--porcelain", "--untracked-files=no") else head
+def _find_person(variables: Mapping[str, Any]) -> str:
+    if variables.get("awx_user_name"):
+        return str(variables["awx_user_name"])
+    for name in USER_VARIABLES:
+        if os.environ.get(name):
+            return os.environ[name]
+    return _run_lock.get_user_name()
 
 
-def _git(directory: str, *words: str) -> str:
+def _describe_commit(directory: str) -> str:
+    """Return the Git commit of a directory, marked if tracked files differ from it. Empty outside a repository."""
+    head = _run_git(directory, "rev-parse", "--short=12", "HEAD")
+    if head and _run_git(directory, "status", "--porcelain", "--untracked-files=no"):
+        return f"{head} (modified)"
+    return head
+
+
+def _run_git(directory: str, *arguments: str) -> str:
+    """Return the output of Git, or an empty text if it fails."""
     try:
-        done = subprocess.run(
-            ["git", "--no-optional-locks", *words], cwd=directory, stdin=subprocess.DEVNULL, capture_output=True, timeout=10, check=True
+        result = subprocess.run(
+            ["git", "--no-optional-locks", *arguments],
+            cwd=directory,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            timeout=10,
+            check=True,
         )
     except (OSError, subprocess.SubprocessError):
         return ""
-    return done.stdout.decode("utf-8", "replace").strip()
+    return result.stdout.decode("utf-8", "replace").strip()

@@ -1,9 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: lets a keeper log in after Ansible has ended, if the inventory has the key in ansible_private_key.
+"""Private to quorate.kubernetes: lets a lock renewer log in with ansible_private_key after Ansible has ended.
 
-Ansible gives such a key to an SSH agent, and names it to ssh by a temporary file. At its end it deletes the file, and stops an agent that it has started.
+Ansible gives such a key to an SSH agent, and names it to ssh by a temporary file. At its end it deletes the file, and
+stops an agent that it has started.
 """
 
 from __future__ import annotations
@@ -25,53 +26,69 @@ with contextlib.suppress(ImportError):  # _x509.py reports it.
 
 SOCKET = "SSH_AUTH_SOCK"
 KEY_SECONDS = 60
-"""The agent forgets the key by itself, also if the keeper is killed."""
+"""The agent forgets the key after this time, also if the renewer is killed."""
 
 
 @contextlib.contextmanager
-def own_key(connection: Any) -> Iterator[None]:
-    """Make a connection independent of the run. It is of no use after the block."""
-    with contextlib.ExitStack() as stack:
+def provide_key(connection: Any) -> Iterator[None]:
+    """Make a connection independent of the files and the agent of the run. It is of no use after the block."""
+    with contextlib.ExitStack() as cleanup:
         # Without an agent, a shared connection may still work.
         with contextlib.suppress(OSError, subprocess.SubprocessError):
-            if text := _option(connection, "private_key"):
-                _take_over(connection, text, stack=stack)
+            key_text = _get_ssh_option(connection, "private_key")
+            if key_text:
+                _configure_connection(connection, key_text, cleanup=cleanup)
         yield
 
 
-def _take_over(connection: Any, text: str, *, stack: contextlib.ExitStack) -> None:
-    key = serialization.load_ssh_private_key(text.encode(), _option(connection, "private_key_passphrase").encode() or None)
-    folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-    (public := folder / "key.pub").write_bytes(
-        key.public_key().public_bytes(serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH)
-    )
-    public.chmod(0o400)
-    if Path(os.environ.get(SOCKET, "")).is_relative_to(_ansible.setting("DEFAULT_LOCAL_TMP")):
-        private = key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.OpenSSH, serialization.NoEncryption())
-        os.environ[SOCKET] = stack.enter_context(_agent(str(folder / "agent"), key=private))
+def _configure_connection(connection: Any, key_text: str, *, cleanup: contextlib.ExitStack) -> None:
+    passphrase = _get_ssh_option(connection, "private_key_passphrase")
+    key = serialization.load_ssh_private_key(key_text.encode(), passphrase.encode() or None)
+    directory = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
+    public_key = key.public_key().public_bytes(serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH)
+    public_key_file = directory / "key.pub"
+    public_key_file.write_bytes(public_key)
+    public_key_file.chmod(0o400)
+
+    agent_socket = Path(os.environ.get(SOCKET, ""))
+    is_agent_of_ansible = agent_socket.is_relative_to(_ansible.setting("DEFAULT_LOCAL_TMP"))
+    if is_agent_of_ansible:
+        private_key = key.private_bytes(
+            serialization.Encoding.PEM, serialization.PrivateFormat.OpenSSH, serialization.NoEncryption()
+        )
+        os.environ[SOCKET] = cleanup.enter_context(_run_agent(str(directory / "agent"), key=private_key))
+
     connection.set_option("private_key", None)
-    connection.set_option("private_key_file", str(public))
-    connection.set_option("ssh_extra_args", f"{_option(connection, 'ssh_extra_args')} -o IdentitiesOnly=yes")
+    connection.set_option("private_key_file", str(public_key_file))
+    extra_args = _get_ssh_option(connection, "ssh_extra_args")
+    connection.set_option("ssh_extra_args", f"{extra_args} -o IdentitiesOnly=yes")
 
 
 @contextlib.contextmanager
-def _agent(socket: str, *, key: bytes) -> Iterator[str]:
-    """The key reaches no disk."""
-    command = [_ansible.setting("SSH_AGENT_EXECUTABLE") or "ssh-agent", "-D", "-s", "-t", str(KEY_SECONDS), "-a", socket]
+def _run_agent(socket: str, *, key: bytes) -> Iterator[str]:
+    """Run an SSH agent with this key during the block, and yield its socket. The key is written to no disk."""
+    executable = _ansible.setting("SSH_AGENT_EXECUTABLE") or "ssh-agent"
+    command = [executable, "-D", "-s", "-t", str(KEY_SECONDS), "-a", socket]
     with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE) as agent:
         try:
             if agent.stdout:
                 agent.stdout.readline()  # it prints this once it listens
             subprocess.run(
-                ["ssh-add", "-"], input=key, env={**os.environ, SOCKET: socket}, capture_output=True, timeout=KEY_SECONDS, check=True
+                ["ssh-add", "-"],
+                input=key,
+                env={**os.environ, SOCKET: socket},
+                capture_output=True,
+                timeout=KEY_SECONDS,
+                check=True,
             )
             yield socket
         finally:
             agent.terminate()
 
 
-def _option(connection: Any, name: str) -> str:
-    """Empty if the connection, or this version of Ansible, does not have it."""
+def _get_ssh_option(connection: Any, name: str) -> str:
+    """Return an option, or an empty text if the connection or this version of Ansible does not have it."""
     with contextlib.suppress(AnsibleError, KeyError):
-        return str(connection.get_option(name) or "") if connection.transport == "ssh" else ""
+        if connection.transport == "ssh":
+            return str(connection.get_option(name) or "")
     return ""

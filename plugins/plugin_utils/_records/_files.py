@@ -52,7 +52,7 @@ def write(folder: str, name: str, text: str) -> None:
 def update(folder: str, theirs: Mapping[str, str], *, source: str) -> Update:
     """Bring the records up to those of the cluster or of the remote."""
     found = Update()
-    with _run_lock.exclusive(folder):
+    with _run_lock.lock_exclusively(folder):
         for name in filter(theirs.__contains__, _revision.SUBJECTS):
             ours = read(folder, name)
             new = _revision.updated(name, ours=ours, theirs=theirs[name])
@@ -79,7 +79,7 @@ def update(folder: str, theirs: Mapping[str, str], *, source: str) -> Update:
 def advance(folder: str) -> dict[str, str]:
     """Give each edited record its next revision. Returns all that are valid and have one."""
     found = {}
-    with _run_lock.exclusive(folder):
+    with _run_lock.lock_exclusively(folder):
         for name in _revision.SUBJECTS:
             if (text := read(folder, name)) and _is_valid(name, text):
                 with contextlib.suppress(_local.LocalError):  # the folder may be read-only

@@ -28,7 +28,7 @@ from tests.runner import prepare_job, sync_inventory
 ROOT = Path(__file__).resolve().parents[3]
 MINORS = ("1.36", "1.37")
 FIRST_ADDRESS = ipaddress.ip_address("198.18.0.10")  # of the range for benchmarks
-KEEPER_SECONDS = 30
+RENEWER_SECONDS = 30
 
 
 @dataclasses.dataclass(frozen=True)
@@ -179,9 +179,9 @@ class Cluster:
             changes_left -= counts
             return counts and changes_left == 0
 
-        # The keepers of the lock outlive the run. They inherit this pipe, so its end shows that they have released their claims.
-        keepers, inherited = os.pipe()
-        with serve(self._states, calls, watch) as hosts, log.open("w") as output, open(keepers, "rb"):
+        # The renewers of the lock outlive the run. They inherit this pipe, so its end shows that they have released their claims.
+        renewers, inherited = os.pipe()
+        with serve(self._states, calls, watch) as hosts, log.open("w") as output, open(renewers, "rb"):
             environment = {**os.environ, **environment, "QUORATE_PLAYED": hosts}
             process = subprocess.Popen(
                 command, env=environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output, pass_fds=[inherited]
@@ -195,7 +195,7 @@ class Cluster:
                 if time.monotonic() - looked > 1:
                     memory, looked = max(memory, _memory(process.pid)), time.monotonic()
             seconds = time.monotonic() - began
-            select.select([keepers], [], [], KEEPER_SECONDS)
+            select.select([renewers], [], [], RENEWER_SECONDS)
         process.returncode = os.waitstatus_to_exitcode(ended[1])
         return Run(process.returncode, log.read_text(), seconds, ended[2].ru_utime + ended[2].ru_stime, memory, calls)
 

@@ -33,16 +33,16 @@ def other_run(cluster, host, *workers):
 
     def renew():
         while not stop.wait(0.5):
-            claims.run(_claim.script(claim), root=root)
+            claims.run(_claim.build_script(claim), root=root)
 
-    assert claims.run(_claim.script(claim), root=root).endswith(b"claim granted\n")
+    assert claims.run(_claim.build_script(claim), root=root).endswith(b"claim granted\n")
     (thread := threading.Thread(target=renew)).start()
     try:
         yield
     finally:
         stop.set()
         thread.join()
-        claims.run(_claim.script(claim, "release"), root=root)
+        claims.run(_claim.build_script(claim, "release"), root=root)
 
 
 def test_run_that_meets_another_observes_nothing(cluster):
@@ -67,7 +67,7 @@ def test_minority_restarts_nothing_unless_it_is_told_to_and_history_lists_it(clu
     run = cluster.playbook("site")
     assert "holds the run lock on only 1 of 3" in run.output
     assert "components" not in {module for _name, module, _arguments in run.calls}
-    # The played hosts have gone before its keeper could release it.
+    # The played hosts have gone before its renewer could release it.
     for name in claims_of(cluster):
         (claims.directory(cluster.host("m1").root) / name).unlink(missing_ok=True)
     cluster.playbook("site", "--extra-vars=cluster_lock_majority=false").ok()

@@ -32,7 +32,7 @@ def test_one_caller_is_the_first():
     assert [_run_folder.claim(name) for name in ("seen/a", "seen/b", "seen/a")] == [True, True, False]
 
 
-def test_a_keeper_that_outlives_its_run_leaves_no_folder(tmp_path):
+def test_a_renewer_that_outlives_its_run_leaves_no_folder(tmp_path):
     tmp_path.rmdir()
     assert _run_folder.read("records", {}) == {}
     assert not tmp_path.exists()

@@ -16,8 +16,8 @@ ANNA = {"user": "anna", "machine": "laptop", "playbook": "site", "since": "2026-
 @pytest.fixture
 def ask(tmp_path):
     def run(name, *workers, holder=None, **options):
-        return _claim.answer(
-            claims.run(_claim.script(_claim.Claim(name, ANNA if holder is None else holder, workers), **options), root=tmp_path).decode(),
+        return _claim.parse_answer(
+            claims.run(_claim.build_script(_claim.Claim(name, ANNA if holder is None else holder, workers), **options), root=tmp_path).decode(),
             "",
         )
 
@@ -48,7 +48,7 @@ def test_claims_exclude_each_other_unless_they_have_other_workers(ask, first, se
 
 def test_one_of_many_gets_it(ask):
     with concurrent.futures.ThreadPoolExecutor(16) as pool:
-        assert [answer.cause for answer in pool.map(ask, map(str, range(16)))].count("") == 1
+        assert [answer.error for answer in pool.map(ask, map(str, range(16)))].count("") == 1
 
 
 def test_claim_ends_unless_it_is_renewed(ask, tmp_path):
@@ -92,7 +92,7 @@ def test_text_of_users_stays_text(ask, tmp_path):
     ],
 )
 def test_only_a_clear_answer_grants(output, cause):
-    assert _claim.answer(output, "sh: Permission denied\n").cause == cause
+    assert _claim.parse_answer(output, "sh: Permission denied\n").error == cause
 
 
 def test_only_a_host_of_a_cluster_keeps_the_records(ask, tmp_path):

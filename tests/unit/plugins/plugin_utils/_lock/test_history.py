@@ -20,9 +20,9 @@ BEGIN = ["09:15 site, by anna on laptop, commit 0123abc", "  changed components 
 
 
 def record(notes, *, absent=None, run="1", over=True, now="09:20"):
-    (found := _history.Run()).read(notes)
+    (found := _history.RunRecorder()).read(notes)
     found.absent = absent
-    return found.record(_claim.Claim(run, HOLDER), over=over, now=now)
+    return found.build_record(_claim.Claim(run, HOLDER), over=over, now=now)
 
 
 @pytest.mark.parametrize(
@@ -53,17 +53,17 @@ def test_run_without_changes_has_no_record(notes):
     ],
 )
 def test_report_says_how_a_run_has_ended(notes, state, end):
-    assert _history.lines([record([*RESTART, *notes], **state)]) == [*BEGIN, *end]
+    assert _history.format_report([record([*RESTART, *notes], **state)]) == [*BEGIN, *end]
 
 
 def test_last_copy_of_each_of_the_newest_runs_counts():
     done = record(RESTART, absent=[], run="3")
     copies = [done, record(RESTART, run="3", over=False), record(RESTART, run="1"), record(RESTART, run="2")]
-    assert [(one["run"], one["state"]) for one in _history.merged(copies, most=2)] == [("2", "failed"), ("3", "finished")]
+    assert [(one["run"], one["state"]) for one in _history.merge_records(copies, limit=2)] == [("2", "failed"), ("3", "finished")]
 
 
 def test_records_of_a_host_are_not_trusted():
     good = record(RESTART)
-    found = _history.merged(["text", {}, {**good, "run": "2", "changes": [1]}, {**good, "user": "a\n\x1bb", "later": 1}], most=5)
-    assert _history.lines(found)[0] == "09:15 site, by a b on laptop, commit 0123abc"
+    found = _history.merge_records(["text", {}, {**good, "run": "2", "changes": [1]}, {**good, "user": "a\n\x1bb", "later": 1}], limit=5)
+    assert _history.format_report(found)[0] == "09:15 site, by a b on laptop, commit 0123abc"
     assert len(found) == 1

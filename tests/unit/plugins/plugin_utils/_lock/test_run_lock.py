@@ -47,7 +47,7 @@ def test_one_of_two_simultaneous_runs_is_refused(tmp_path: Path, monkeypatch: py
         time.sleep(0.05)  # gives the other run time to read the lock
         return str(process)
 
-    monkeypatch.setattr(_run_lock, "started", started)
+    monkeypatch.setattr(_run_lock, "read_start_time", started)
     with ThreadPoolExecutor() as pool:
         words = list(pool.map(lambda process: _run_lock.acquire(tmp_path, process=process), [101, 102]))
     assert sorted(bool(word) for word in words) == [False, True]

@@ -1,4 +1,4 @@
-"""The key of a keeper after the end of Ansible, with the real ssh-agent."""
+"""The key of a renewer after the end of Ansible, with the real ssh-agent."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def key(tmp_path):
 
 def test_agent_of_the_run_is_replaced_for_the_block(key, monkeypatch):
     monkeypatch.setenv(_ssh_key.SOCKET, f"{_ansible.setting('DEFAULT_LOCAL_TMP')}/ssh_agent/gone")
-    with _ssh_key.own_key(connection := Connection(private_key=key.read_text())):
+    with _ssh_key.provide_key(connection := Connection(private_key=key.read_text())):
         subprocess.run(["ssh-add", "-T", connection["private_key_file"]], check=True)
         folder = Path(connection["private_key_file"]).parent
         assert [path.read_text().split() for path in folder.iterdir() if path.is_file()] == [key.with_suffix(".pub").read_text().split()]
@@ -33,10 +33,10 @@ def test_agent_of_the_run_is_replaced_for_the_block(key, monkeypatch):
 
 def test_agent_of_the_user_stays(key, tmp_path, monkeypatch):
     monkeypatch.setenv(_ssh_key.SOCKET, str(tmp_path / "own"))
-    with _ssh_key.own_key(connection := Connection(private_key=key.read_text())):
+    with _ssh_key.provide_key(connection := Connection(private_key=key.read_text())):
         assert (os.environ[_ssh_key.SOCKET], Path(connection["private_key_file"]).exists()) == (str(tmp_path / "own"), True)
 
 
 def test_connection_without_such_a_key_is_not_changed():
-    with _ssh_key.own_key(connection := Connection(private_key_file="key")):
+    with _ssh_key.provide_key(connection := Connection(private_key_file="key")):
         assert connection == {"private_key_file": "key"}

@@ -1,4 +1,4 @@
-"""Keepers of runs on different workers store their records on the same host. The host is a folder, and the shell is real."""
+"""Renewers of runs on different workers store their records on the same host. The host is a folder, and the shell is real."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import os
 import shutil
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import wait_until
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _folder, _keeper
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _lock_directory, _renewer
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document, _revision
 from tests import claims
 
@@ -24,15 +24,16 @@ def join(*texts):
 
 def test_no_line_is_lost_if_two_runs_find_an_address_each(tmp_path):
     def ask(script):
-        return _claim.answer(claims.run(script, root=tmp_path).decode(), "")
+        return _claim.parse_answer(claims.run(script, root=tmp_path).decode(), "")
 
     claims.history(tmp_path).with_name("components").mkdir(parents=True)
     (stored := tmp_path / _claim.RECORDS.lstrip("/")).write_text(signed(FIRST) + "\n")
-    folders = {worker: _folder.Folder(tmp_path / worker) for worker in ("w1", "w2")}
+    folders = {worker: _lock_directory.LockDirectory(tmp_path / worker) for worker in ("w1", "w2")}
     for worker, folder in folders.items():
         folder.begin(claim := _claim.Claim(worker, {}, [worker]), hosts=["m1"])
-        records = ask(_claim.script(claim)).records
-        _keeper.Keeper(claim, host="m1", folder=folder, ask=ask, join=join, records=records).start(process=os.getpid())
+        records = ask(_claim.build_script(claim)).records
+        renewer = _renewer.LockRenewer(claim, host="m1", directory=folder, run_script=ask, merge=join, records=records)
+        renewer.start(process=os.getpid())
     for number, (worker, folder) in enumerate([*folders.items()] * 2):
         folder.offer(signed(_revision.advanced(f"{FIRST}{worker} has the address 192.0.2.1{number % 2}\n")), replaces_foreign=True)
         assert wait_until(lambda folder=folder: folder.has_seen_offer("m1"), timeout=120, poll=0.05)
