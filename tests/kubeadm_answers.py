@@ -70,7 +70,7 @@ def raw(*edits):
 
 @functools.cache
 def _parsed(text):
-    return json.dumps(_answer.parsed(json.loads(text)))
+    return json.dumps(_answer.parse_answer(json.loads(text)))
 
 
 def answers(*edits):

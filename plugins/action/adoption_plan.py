@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _model
@@ -21,80 +21,101 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import ERROR, Facts, Finding
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 
-SHAPE = _observation_shape.of_type(_model.Observed)
-PLANS: Mapping[str, Callable[[_plan.Cluster], _plan.Plan]] = {
-    "adopt": _plan.adopt,
-    "rollback": _plan.rollback,
-    "finish": lambda cluster: _plan.finish(cluster, _memory.read().found),
-}
-NAMES = {_model.CONTROL_PLANE: "the control plane", _model.ETCD: "etcd", _model.NODE: "the node"}
+OBSERVED_SHAPE = _observation_shape.of_type(_model.Observed)
+PART_TITLES = {_model.CONTROL_PLANE: "the control plane", _model.ETCD: "etcd", _model.NODE: "the node"}
 
 
-def _cluster(topology: Topology, task_vars: Mapping[str, Any]) -> _plan.Cluster:
+def _read_state(topology: Topology, task_vars: Mapping[str, Any], *, lost: Sequence[str]) -> _plan.AdoptionState:
+    """Collect and validate what the hosts of the play have reported."""
     hosts = {}
     for name in task_vars["ansible_play_hosts"]:
-        hosts[name] = _ansible.raw_variables(task_vars["hostvars"], name)["__adopt_observed"].get("observed")
-        if problem := next(SHAPE("its answer", hosts[name]), ""):
-            raise _plan.AdoptionError(f"{name} has returned invalid data: {one_line(problem)}. Check its {_model.RECORD}.")
-    return _plan.Cluster(hosts, topology["masters"], absent=[name for name in topology["in_use"] if name not in hosts])
+        variables = _ansible.raw_variables(task_vars["hostvars"], name)
+        observed = variables["__adopt_observed"].get("observed")
+        problem = next(OBSERVED_SHAPE("its answer", observed), "")
+        if problem:
+            raise _plan.AdoptionError(
+                f"{name} has returned invalid data: {one_line(problem)}. Check its {_model.RECORD}."
+            )
+        hosts[name] = observed
+    absent = [name for name in topology["in_use"] if name not in hosts]
+    return _plan.AdoptionState(hosts, topology["masters"], absent=absent, lost=lost)
 
 
-def _refuse_differences(cluster: _plan.Cluster, topology: Topology, hostvars: Mapping[str, Any]) -> None:
-    found = (
-        Finding(text, ERROR, (name,))
-        for name, record in cluster.records.items()
-        for text in _fixed.differences(record["fixed"], host=name, topology=topology, variables=hostvars[name])
-    )
-    if lines := _checks.lines(found, ERROR):
-        raise _plan.AdoptionError("\n".join(["these settings have to stay as they were until adopt_finish has run:", *lines]))
+def _make_plan(goal: str, state: _plan.AdoptionState) -> _plan.AdoptionPlan:
+    if goal == "adopt":
+        return _plan.plan_adoption(state)
+    if goal == "rollback":
+        return _plan.plan_rollback(state)
+    return _plan.plan_finish(state, _memory.read().found)
 
 
-def _preflight(topology: Topology, hostvars: Mapping[str, Any]) -> None:
-    """Warnings are left to the usual preflight, at the end of the run."""
-    observations = {
-        name: _fitness.without_kubeadm(one, host=topology["hosts"][name], api=topology["api"])
-        for name, one in _observation.of_cluster(topology, hostvars).items()
-    }
-    found = [Finding("It was not observed.", ERROR, (name,)) for name in topology["in_use"] if name not in observations]
-    if lines := _checks.lines([*found, *_checks.of_hosts(Facts(topology, observations, applies_inventory=True))], ERROR):
-        raise _base.Refused("\n".join(["No host was changed, because of these errors:", *lines]))
+def _check_fixed_settings(state: _plan.AdoptionState, topology: Topology, hostvars: Mapping[str, Any]) -> None:
+    findings = []
+    for name, record in state.records.items():
+        differences = _fixed.find_differences(record["fixed"], host=name, topology=topology, variables=hostvars[name])
+        findings += [Finding(difference, ERROR, (name,)) for difference in differences]
+    errors = _checks.lines(findings, ERROR)
+    if errors:
+        heading = "these settings have to stay as they were until adopt_finish has run:"
+        raise _plan.AdoptionError("\n".join([heading, *errors]))
+
+
+def _run_preflight(topology: Topology, hostvars: Mapping[str, Any]) -> None:
+    """Refuse hosts that the collection could not manage. Warnings are left to the preflight at the end of the run."""
+    observations = {}
+    for name, observation in _observation.of_cluster(topology, hostvars).items():
+        observations[name] = _fitness.without_kubeadm(observation, host=topology["hosts"][name], api=topology["api"])
+    unobserved = [name for name in topology["in_use"] if name not in observations]
+    findings = [Finding("It was not observed.", ERROR, (name,)) for name in unobserved]
+    findings += _checks.of_hosts(Facts(topology, observations, applies_inventory=True))
+    errors = _checks.lines(findings, ERROR)
+    if errors:
+        raise _base.Refused("\n".join(["No host was changed, because of these errors:", *errors]))
 
 
 class ActionModule(_base.LocalAction):
-    """Return the plan, or refuse."""
+    """Return the plan for adopt, adopt_rollback or adopt_finish, or refuse the run."""
 
     BYPASS_HOST_LOOP = True
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "confirmed": {"type": "str", "default": ""},
-        "goal": {"type": "str", "required": True, "choices": [*PLANS, "preflight"]},
+        "goal": {"type": "str", "required": True, "choices": ["adopt", "rollback", "finish", "preflight"]},
         "lost": {"type": "list", "elements": "str", "default": []},
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        topology, goal = _cluster_topology.of(task_vars), arguments["goal"]
+        topology = _cluster_topology.of(task_vars)
+        goal = arguments["goal"]
         if goal == "preflight":
-            _preflight(topology, task_vars["hostvars"])
+            _run_preflight(topology, task_vars["hostvars"])
             return {}
+
         try:
-            cluster = dataclasses.replace(_cluster(topology, task_vars), lost=arguments["lost"])
-            plan = PLANS[goal](cluster)
+            state = _read_state(topology, task_vars, lost=arguments["lost"])
+            plan = _make_plan(goal, state)
             if not (plan.is_final or plan.needs_admission):
-                _refuse_differences(cluster, topology, task_vars["hostvars"])
+                _check_fixed_settings(state, topology, task_vars["hostvars"])
             if goal == "finish" and arguments["confirmed"] != topology["name"] and not self._task.check_mode:
                 raise _plan.AdoptionError(
-                    "this step is not confirmed. It deletes the CA keys on the masters, and ends the way back to kubeadm. "
+                    "this step is not confirmed. "
+                    "It deletes the CA keys on the masters, and ends the way back to kubeadm. "
                     f"To go on, add -e adopt_confirmed={topology['name']}"
                 )
         except _plan.AdoptionError as error:
             raise _base.Refused(f"Nothing was changed, because {error}") from error
-        if cluster.absent:
-            self._display.warning(f"The disks of {show_hosts(cluster.absent)} keep kubeadm's keys. If one returns, run adopt_finish again.")
+
+        if state.absent:
+            self._display.warning(
+                f"The disks of {show_hosts(state.absent)} keep kubeadm's keys. If one returns, run adopt_finish again."
+            )
         if self._task.check_mode and goal != "finish":
-            self._preview(plan, action="adopt" if goal == "adopt" else "give_back")
+            self._preview_moves(plan, action="adopt" if goal == "adopt" else "give_back")
         return {"adoption": dataclasses.asdict(plan), "changed": bool(self.notes.changes)}
 
-    def _preview(self, plan: _plan.Plan, *, action: str) -> None:
-        """Each move depends on the one before, so check mode runs none of them."""
-        moves = [*((name, part) for name in plan.masters for part in plan.parts[name]), *((name, _model.NODE) for name in plan.nodes)]
-        for name, part in moves:
-            self.notes.add(kind="component", name=NAMES[part], action=action, host=name)
+    def _preview_moves(self, plan: _plan.AdoptionPlan, *, action: str) -> None:
+        """Note the moves in the journal. Each depends on the one before, so check mode runs none of them."""
+        for name in plan.masters:
+            for part in plan.parts[name]:
+                self.notes.add(kind="component", name=PART_TITLES[part], action=action, host=name)
+        for name in plan.nodes:
+            self.notes.add(kind="component", name=PART_TITLES[_model.NODE], action=action, host=name)

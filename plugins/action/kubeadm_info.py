@@ -17,11 +17,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 _expressions.read_roles()
 
 
-class ActionModule(_reading.ReadingAction):
+class ActionModule(_reading.KubeadmInfoAction):
     """Read a host of a kubeadm cluster."""
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        return self.read({"modules": _expressions.known().default("node_modules")}, task_vars)
+        return self.read_host({"modules": _expressions.known().default("node_modules")}, task_vars)
 
-    def use(self, raw: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the signature of the base class
-        return {"changed": False, "answer": _answer.parsed(raw)}
+    def handle_answer(self, raw: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002
+        return {"changed": False, "answer": _answer.parse_answer(raw)}

@@ -25,24 +25,25 @@ ARGUMENT_SPEC: dict[str, Any] = {
 }
 
 
-class ActionModule(_reading.ReadingAction):
+class ActionModule(_reading.KubeadmInfoAction):
     """Import all keys, or none."""
 
     ERRORS = (_authority.AuthorityError, _x509.X509Error, _local.LocalError, OSError)
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        return self.read({"private": True}, task_vars)
+        return self.read_host({"private": True}, task_vars)
 
-    def use(self, raw: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def handle_answer(self, raw: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = _arguments.validate(self, ARGUMENT_SPEC)
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
         master = self._task.delegate_to or task_vars["inventory_hostname"]
-        keys = _key_import.verified(raw, _reading.answer_of(task_vars["hostvars"], master) or {})
+        answer = _reading.get_registered_answer(task_vars["hostvars"], master) or {}
+        keys = _key_import.load_keys(raw, answer)
         if _key_import.is_imported(store, keys):
             return {"changed": False, "plan": []}
         _workspace.refuse(store.directory, task_vars, allowed=arguments["allow_workspace"])
         if not self._task.check_mode:
-            record = _key_import.scale(_cluster_topology.of(task_vars))
+            record = _key_import.build_scale_record(_cluster_topology.of(task_vars))
             _key_import.write(store.directory, keys, passphrase=arguments["passphrase"], record=record)
             _memory.follow(store)
         plan = [f"import the CAs and keys of kubeadm into {store.directory}"]

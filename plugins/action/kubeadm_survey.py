@@ -1,12 +1,12 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module kubeadm_survey. It writes an inventory for a kubeadm cluster, or checks one. No host is contacted."""
+"""Action plugin of the module kubeadm_survey. It writes or checks an inventory, and contacts no host."""
 
 from __future__ import annotations
 
 import os
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
@@ -16,23 +16,27 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
     _admission,
     _directory,
     _fixed,
-    _given,
     _inventory_files,
     _keys,
     _propose,
     _reading,
     _report,
+    _user_inventory,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import Need, Proposal, Refuse
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
+    ManualSetting,
+    Proposal,
+    Refusal,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _variables
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _templates
 
-DIGESTS = _templates.ROLES / "artifacts/files/digests.txt"
+DIGESTS_FILE = _templates.ROLES / "artifacts/files/digests.txt"
 
 
 class ActionModule(_base.LocalAction):
-    """Decide from the answers of the hosts."""
+    """Survey a kubeadm cluster from the answers that kubeadm_info has registered."""
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "directory": {"type": "path", "default": ""},
@@ -41,43 +45,60 @@ class ActionModule(_base.LocalAction):
     ERRORS = (_local.LocalError, _variables.VariableError, OSError)
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        hostvars, admits = task_vars["hostvars"], arguments["state"] == "admitted"
-        hosts = _cluster_topology.of(task_vars)["nodes"] if admits else sorted(task_vars["groups"]["all"])
-        answers = {str(host): answer for host in hosts if (answer := _reading.answer_of(hostvars, host))}
-        master: Mapping[str, Any] = next((hostvars[host] for host, answer in answers.items() if answer.get("pods")), {})
-        proposal = _propose.propose(answers, _given.choices(master))
-        if admits:
-            return self._admit(proposal, task_vars)
+        hostvars = task_vars["hostvars"]
+        if arguments["state"] == "admitted":
+            nodes = _cluster_topology.of(task_vars)["nodes"]
+            return self._admit_inventory(_survey_hosts(nodes, hostvars), task_vars)
+        proposal = _survey_hosts(sorted(task_vars["groups"]["all"]), hostvars)
         directory = arguments["directory"].strip() or _expressions.known().default("adopt_survey_directory")
-        return self._write(proposal, os.path.abspath(directory), hostvars)
+        return self._write_proposal(proposal, os.path.abspath(directory), hostvars)
 
-    def _admit(self, proposal: Proposal, task_vars: dict[str, Any]) -> dict[str, Any]:
+    def _admit_inventory(self, proposal: Proposal, task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Refuse an inventory that does not describe the cluster. Otherwise, return what the adoption needs to know."""
         topology = _cluster_topology.copy_of(task_vars)
         hostvars = {host: task_vars["hostvars"][host] for host in topology["nodes"]}
-        problems = _admission.problems(
-            proposal, topology=topology, hostvars=hostvars, template=_templates.Templates(self, task_vars).source
+        templates = _templates.Templates(self, task_vars)
+        problems = _admission.find_problems(
+            proposal, topology=topology, hostvars=hostvars, read_template=templates.source
         )
         if problems or proposal.cluster is None:
-            raise _base.Refused("\n- ".join(["The cluster cannot be adopted with this inventory. Nothing was changed.", *problems]))
+            heading = "The cluster cannot be adopted with this inventory. Nothing was changed."
+            raise _base.Refused("\n- ".join([heading, *problems]))
+
+        fixed = {}
+        for host, variables in hostvars.items():
+            fixed[host] = _fixed.collect_settings(host=host, topology=topology, variables=variables)
         return {
-            "fixed": {host: _fixed.settings(host=host, topology=topology, variables=own) for host, own in hostvars.items()},
-            "daemon_sets": _admission.daemon_sets(proposal.cluster),
-            "key_holder": _keys.holder(proposal.cluster).name,
+            "fixed": fixed,
+            "daemon_sets": _admission.list_replaced_daemon_sets(proposal.cluster),
+            "key_holder": _keys.choose_key_holder(proposal.cluster).name,
         }
 
-    def _write(self, proposal: Proposal, directory: str, hostvars: Mapping[str, Any]) -> dict[str, Any]:
-        files = _inventory(proposal, hostvars)
-        commands = _report.commands(proposal, directory=directory, official=_pins.parse_official(DIGESTS.read_text(encoding="utf-8")))
-        changes = _directory.changes(directory, {**files, _report.FILE: _report.markdown(proposal, commands)})
-        plan = [f"{'remove' if content is None else 'write'} {os.path.join(directory, name)}" for name, content in changes.items()]
-        lines = [_report.headline(proposal), *(f"- {line}" for kind in (Refuse, Need) for line in _report.sentences(proposal, kind))]
+    def _write_proposal(self, proposal: Proposal, directory: str, hostvars: Mapping[str, Any]) -> dict[str, Any]:
+        """Write the inventory and the report. If the cluster is refused, the task fails afterwards."""
+        files = _render_inventory(proposal, hostvars)
+        official_files = _pins.parse_official(DIGESTS_FILE.read_text(encoding="utf-8"))
+        commands = _report.list_next_commands(proposal, directory=directory, official_files=official_files)
+        files[_report.FILE] = _report.render_markdown(proposal, commands)
+        changes = _directory.find_changes(directory, files)
+        plan = []
+        for name, content in changes.items():
+            verb = "remove" if content is None else "write"
+            plan.append(f"{verb} {os.path.join(directory, name)}")
+
+        lines = [_report.format_headline(proposal)]
+        notes = _report.format_notes(proposal, Refusal) + _report.format_notes(proposal, ManualSetting)
+        lines += [f"- {note}" for note in notes]
         if self._task.check_mode:
             lines.append("Check mode has written no file.")
         else:
-            if copies := _directory.write(directory, changes):
+            copies = _directory.write(directory, changes)
+            if copies:
                 lines.append(f"Copies of the replaced files are in {copies}.")
-            lines.append(f"Read {os.path.join(directory, _report.FILE)}.{' Then run:' if commands else ''}")
+            report_path = os.path.join(directory, _report.FILE)
+            lines.append(f"Read {report_path}. Then run:" if commands else f"Read {report_path}.")
             lines += [f"  {command}" for command in commands]
+
         result = {"changed": bool(plan), "plan": plan, "diff": _diff.of_plan(plan)}
         if proposal.is_refused:
             return {**result, "failed": True, "msg": "\n".join(lines)}
@@ -85,15 +106,29 @@ class ActionModule(_base.LocalAction):
         return result
 
 
-def _inventory(proposal: Proposal, hostvars: Mapping[str, Any]) -> dict[str, str | None]:
-    """The files of the inventory. The proposal gets the connection variables that they lack."""
+def _survey_hosts(hosts: Iterable[str], hostvars: Mapping[str, Any]) -> Proposal:
+    """Make the proposal. The user's choices are read from the variables of the first master."""
+    answers = {}
+    for host in hosts:
+        answer = _reading.get_registered_answer(hostvars, host)
+        if answer:
+            answers[str(host)] = answer
+    masters = [host for host, answer in answers.items() if answer.get("pods")]
+    variables = hostvars[masters[0]] if masters else {}
+    return _propose.propose(answers, _user_inventory.read_choices(variables))
+
+
+def _render_inventory(proposal: Proposal, hostvars: Mapping[str, Any]) -> dict[str, str | None]:
+    """Return the files of the inventory, and note in the proposal which connection variables they lack."""
     if proposal.cluster is None:
         return {}
     connections = {}
     for host in proposal.cluster.hosts:
-        connections[host.given], left_out = _given.connection(_ansible.raw_variables(hostvars, host.given))
+        variables = _ansible.raw_variables(hostvars, host.original_name)
+        copied, left_out = _user_inventory.split_connection_variables(variables)
+        connections[host.original_name] = copied
         for name in left_out:
-            proposal.note(Need(name, "it is a secret or an expression in your inventory"), host.name)
+            proposal.add_note(ManualSetting(name, "it is a secret or an expression in your inventory"), host.name)
     # An earlier survey may have written a file for a host that no longer differs.
-    stale = dict.fromkeys(map(_inventory_files.of_host, proposal.variables))
-    return {**stale, **_inventory_files.files(proposal.cluster, proposal.variables, connections)}
+    removals = {_inventory_files.get_host_vars_path(name): None for name in proposal.variables}
+    return {**removals, **_inventory_files.render_files(proposal.cluster, proposal.variables, connections)}

@@ -5,20 +5,29 @@
 
 from __future__ import annotations
 
+import itertools
+
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Api, Host
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _ports
 
-REPLACED = frozenset({*_model.SERVICES, *(name for names in _model.STATIC_PODS.values() for name in names), "flanneld", "kube-proxy"})
+_STATIC_PODS = tuple(itertools.chain.from_iterable(_model.STATIC_PODS.values()))
+REPLACED_COMPONENTS = frozenset({*_model.SERVICES, *_STATIC_PODS, "flanneld", "kube-proxy"})
 
 
 def without_kubeadm(observation: Observation, *, host: Host, api: Api) -> Observation:
-    ports = {(port.protocol, port.number) for port in _ports.of_host(host, api) if port.component in REPLACED}
+    """Return the observation without kubeadm's ports, services and drop-ins, which would count as conflicts."""
+    ports = _ports.of_host(host, api)
+    freed_ports = {(port.protocol, port.number) for port in ports if port.component in REPLACED_COMPONENTS}
     system = observation["system"]
+    listeners = [
+        listener for listener in system["listeners"] if (listener["protocol"], listener["port"]) not in freed_ports
+    ]
+    overrides = observation.get("overrides", {})
     return {
         **observation,
-        "system": {**system, "listeners": [one for one in system["listeners"] if (one["protocol"], one["port"]) not in ports]},
+        "system": {**system, "listeners": listeners},
         "unmanaged_services": [name for name in observation["unmanaged_services"] if name not in _model.SERVICES],
-        "overrides": {name: one for name, one in observation.get("overrides", {}).items() if name not in _model.SERVICES},
+        "overrides": {name: override for name, override in overrides.items() if name not in _model.SERVICES},
     }

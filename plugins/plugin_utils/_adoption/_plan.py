@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import (
     ADOPTED,
@@ -29,22 +29,44 @@ class AdoptionError(Exception):
 
 
 @dataclasses.dataclass(frozen=True)
-class Plan:
-    recorded: Sequence[str] = ()  # the hosts that have a record
-    needs_admission: bool = False  # whether the cluster is surveyed first
-    is_untouched: bool = False  # whether kubeadm still runs all of it
-    is_final: bool = False  # whether the last step has begun, or is over
-    masters: Sequence[str] = ()  # those with a static pod to move, in their order
-    parts: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)  # of each of them, in their order
-    down: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)  # their parts that serve nobody, and so need no guard
+class AdoptionPlan:
+    """What a run has to do. The playbooks read these fields by name.
+
+    Attributes:
+        recorded: the hosts that have a record of the adoption.
+        needs_admission: whether the cluster is surveyed and compared with the inventory first.
+        is_untouched: whether kubeadm still runs all of the cluster.
+        is_final: whether adopt_finish has begun, or is over.
+        masters: the masters with a static pod to move, in the order of their moves.
+        parts: the parts to move on each of these masters, in order.
+        down: those of the parts that serve nobody, and so need no guard.
+        nodes: the hosts whose node has to move, in order.
+        alone: how many of the nodes move one at a time. The others move in batches.
+        daemon_sets: the DaemonSets that units replace.
+    """
+
+    recorded: Sequence[str] = ()
+    needs_admission: bool = False
+    is_untouched: bool = False
+    is_final: bool = False
+    masters: Sequence[str] = ()
+    parts: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)
+    down: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)
     nodes: Sequence[str] = ()
-    alone: int = 0  # so many of them move one at a time, and the others in batches
+    alone: int = 0
     daemon_sets: Sequence[str] = ()
 
 
 @dataclasses.dataclass(frozen=True)
-class Cluster:
-    """What the hosts of a run say. C(absent) are the other hosts of the inventory."""
+class AdoptionState:
+    """How far the adoption has come.
+
+    Attributes:
+        hosts: what each host of the run reports.
+        masters: all masters of the inventory.
+        absent: the hosts of the inventory that are not in the run.
+        lost: the hosts that the user has declared lost.
+    """
 
     hosts: Mapping[str, Observed]
     masters: Sequence[str]
@@ -53,107 +75,154 @@ class Cluster:
 
     @property
     def records(self) -> dict[str, Record]:
-        return {name: one["record"] for name, one in self.hosts.items() if one["record"]}
-
-    def where(self, holds: Callable[[Record], bool]) -> list[str]:
-        return [name for name, record in self.records.items() if holds(record)]
+        return {name: host["record"] for name, host in self.hosts.items() if host["record"]}
 
     @property
-    def finished(self) -> list[str]:
-        """The hosts that have no way back."""
-        return [
-            name for name, one in self.hosts.items() if (one["record"]["stage"] == FINISHING if one["record"] else one["has_components"])
-        ]
+    def finished_hosts(self) -> list[str]:
+        """The hosts that cannot go back to kubeadm."""
+        return [name for name, host in self.hosts.items() if _is_finished(host)]
 
-    def owner(self, host: str, part: str) -> str:
+    def get_owner(self, host: str, part: str) -> str:
         record = self.hosts[host]["record"]
         return record["owners"].get(part, KUBEADM) if record else KUBEADM
 
 
-def adopt(cluster: Cluster) -> Plan:
-    _require_all(cluster)
-    if cluster.finished:
-        remedy = "adopt_finish" if cluster.records else "site"
-        raise AdoptionError(f"the collection manages {show_hosts(cluster.finished)} for good. Run the playbook {remedy}.")
-    plan, unrecorded = _moves(cluster, to=COLLECTION), cluster.hosts.keys() - cluster.records.keys()
-    if unrecorded and cluster.where(lambda record: record["stage"] == RETURNING):
+def plan_adoption(state: AdoptionState) -> AdoptionPlan:
+    """Plan the moves from kubeadm to the collection that are still to do."""
+    _require_all_hosts(state)
+    if state.finished_hosts:
+        playbook = "adopt_finish" if state.records else "site"
+        raise AdoptionError(
+            f"the collection manages {show_hosts(state.finished_hosts)} for good. Run the playbook {playbook}."
+        )
+    plan = _plan_moves(state, new_owner=COLLECTION)
+    unrecorded = state.hosts.keys() - state.records.keys()
+    if unrecorded and any(record["stage"] == RETURNING for record in state.records.values()):
         raise AdoptionError("a rollback was interrupted in its last step. Run the playbook adopt_rollback first.")
     if unrecorded and not plan.is_untouched:
-        raise AdoptionError(f"the adoption has begun without {show_hosts(unrecorded)}. Add hosts to the inventory after adopt_finish.")
-    # Also after an interruption: until hosts have our certificates, only the import shows that pki has the CAs of this cluster.
+        raise AdoptionError(
+            f"the adoption has begun without {show_hosts(unrecorded)}. Add hosts to the inventory after adopt_finish."
+        )
+    # The admission is repeated after an interruption: until hosts have our certificates, only the import of the keys
+    # shows that pki has the CAs of this cluster.
     return dataclasses.replace(plan, needs_admission=plan.is_untouched)
 
 
-def rollback(cluster: Cluster) -> Plan:
-    _require_all(cluster)
-    if cluster.finished:
-        raise AdoptionError(f"there is no way back for {show_hosts(cluster.finished)}: adopt_finish has run, or kubeadm never had them.")
-    if expired := [f"{one_line(one['expired'][0])} on {name}" for name, one in cluster.hosts.items() if one["expired"]]:
+def plan_rollback(state: AdoptionState) -> AdoptionPlan:
+    """Plan the moves back to kubeadm, if its files can still run the cluster."""
+    _require_all_hosts(state)
+    if state.finished_hosts:
         raise AdoptionError(
-            f"certificates of kubeadm have expired, such as {expired[0]}. Replace each by a new one for the same key, or run adopt_finish."
+            f"there is no way back for {show_hosts(state.finished_hosts)}: "
+            "adopt_finish has run, or kubeadm never had them."
         )
-    if lost := [f"{one_line(one['missing'][0])} on {name}" for name, one in cluster.hosts.items() if one["missing"]]:
-        raise AdoptionError(f"copies of kubeadm's files are missing, such as {lost[0]}. Bring them back from a backup of the host.")
-    return _moves(cluster, to=KUBEADM)
+    for name, host in state.hosts.items():
+        if host["expired"]:
+            raise AdoptionError(
+                f"certificates of kubeadm have expired, such as {one_line(host['expired'][0])} on {name}. "
+                "Replace each by a new one for the same key, or run adopt_finish."
+            )
+    for name, host in state.hosts.items():
+        if host["missing"]:
+            raise AdoptionError(
+                f"copies of kubeadm's files are missing, such as {one_line(host['missing'][0])} on {name}. "
+                "Bring them back from a backup of the host."
+            )
+    return _plan_moves(state, new_owner=KUBEADM)
 
 
-def finish(cluster: Cluster, records: Document) -> Plan:
-    """A limit may leave out lost hosts, because they can only be replaced afterwards."""
-    if spared := [name for name in cluster.absent if name not in cluster.lost]:
+def plan_finish(state: AdoptionState, records: Document) -> AdoptionPlan:
+    """Plan the last step. A limit may leave out lost hosts, because they can only be replaced afterwards."""
+    skipped = [name for name in state.absent if name not in state.lost]
+    if skipped:
         raise AdoptionError(
-            f"{show_hosts(spared)} would keep kubeadm's keys. Run without --limit, or name lost hosts in cluster_lost_hosts."
+            f"{show_hosts(skipped)} would keep kubeadm's keys. "
+            "Run without --limit, or name lost hosts in cluster_lost_hosts."
         )
-    masters = [name for name in cluster.masters if name in cluster.hosts]
-    if left := [name for name, one in cluster.hosts.items() if not _is_adopted(one)]:
-        raise AdoptionError(f"the adoption of {show_hosts(left)} is not complete. Run the playbook adopt first.")
-    is_final = not set(masters).isdisjoint(cluster.finished)
+    incomplete = [name for name, host in state.hosts.items() if not _is_adopted(host)]
+    if incomplete:
+        raise AdoptionError(f"the adoption of {show_hosts(incomplete)} is not complete. Run the playbook adopt first.")
+
+    masters = [name for name in state.masters if name in state.hosts]
+    is_final = any(_is_finished(state.hosts[name]) for name in masters)
     if not is_final:
-        _require_drill(records, since=max(cluster.records[name]["since"] for name in masters))
-    return Plan(recorded=list(cluster.records), is_final=is_final, daemon_sets=_daemon_sets(cluster))
+        adopted_at = max(state.records[name]["since"] for name in masters)
+        _require_tested_backup(records, since=adopted_at)
+    return AdoptionPlan(recorded=list(state.records), is_final=is_final, daemon_sets=_get_daemon_sets(state))
+
+
+def _is_finished(host: Observed) -> bool:
+    if host["record"]:
+        return host["record"]["stage"] == FINISHING
+    return host["has_components"]
 
 
 def _is_adopted(host: Observed) -> bool:
-    return host["record"]["stage"] in (ADOPTED, FINISHING) if host["record"] else host["has_components"]
+    if host["record"]:
+        return host["record"]["stage"] in (ADOPTED, FINISHING)
+    return host["has_components"]
 
 
-def _require_drill(records: Document, *, since: int) -> None:
+def _require_tested_backup(records: Document, *, since: int) -> None:
     why = "This step deletes the CA keys on the masters."
     if records.backup["time"] < since:
         raise AdoptionError(f"the adopted cluster has no backup. {why} Run the playbooks backup and drill first.")
     if not records.backup["keys"]:
-        raise AdoptionError(f"the last backup has no keys. {why} Set pki_archive_passphrase, and run the playbooks backup and drill.")
+        raise AdoptionError(
+            f"the last backup has no keys. {why} Set pki_archive_passphrase, and run the playbooks backup and drill."
+        )
     if records.drill["time"] < max(records.backup["time"], records.drill["begun"]):
         raise AdoptionError(f"the last backup has not passed the drill. {why} Run the playbook drill first.")
 
 
-def _require_all(cluster: Cluster) -> None:
-    if cluster.absent:
+def _require_all_hosts(state: AdoptionState) -> None:
+    if state.absent:
         raise AdoptionError(
-            f"this playbook needs all hosts, but lacks {show_hosts(cluster.absent)}. Make them reachable, and run it without --limit."
+            f"this playbook needs all hosts, but lacks {show_hosts(state.absent)}. "
+            "Make them reachable, and run it without --limit."
         )
 
 
-def _daemon_sets(cluster: Cluster) -> list[str]:
-    """No worker may name what is deleted."""
-    return next((record["daemon_sets"] for name, record in cluster.records.items() if name in cluster.masters), [])
+def _get_daemon_sets(state: AdoptionState) -> list[str]:
+    """Return the DaemonSets in the record of a master. A worker is not trusted to name what is deleted."""
+    for name, record in state.records.items():
+        if name in state.masters:
+            return record["daemon_sets"]
+    return []
 
 
-def _moves(cluster: Cluster, *, to: str) -> Plan:
-    """What is down or was interrupted comes first, because the guards of the others wait for it."""
-    order = [part for part in (PARTS if to == COLLECTION else reversed(PARTS)) if part != NODE]
-    parts = {name: left for name in cluster.masters if (left := [part for part in order if cluster.owner(name, part) != to])}
-    down = {name: [part for part in left if part in cluster.hosts[name]["down"]] for name, left in parts.items()}
-    masters = sorted(parts, key=lambda name: (not down[name], all(cluster.owner(name, part) != MOVING for part in order), name))
-    nodes = [name for name in cluster.hosts if cluster.owner(name, NODE) != to]
-    nodes.sort(key=lambda name: (cluster.owner(name, NODE) != MOVING, name not in cluster.masters, name))
-    return Plan(
-        recorded=list(cluster.records),
-        is_untouched=not cluster.where(lambda record: set(record["owners"].values()) != {KUBEADM}),
-        masters=masters,
+def _plan_moves(state: AdoptionState, *, new_owner: str) -> AdoptionPlan:
+    """Order the moves. What is down or was interrupted comes first, because the guards of the others wait for it."""
+    master_parts = [part for part in PARTS if part != NODE]
+    if new_owner == KUBEADM:
+        master_parts.reverse()
+    parts = {}
+    down = {}
+    for name in state.masters:
+        pending = [part for part in master_parts if state.get_owner(name, part) != new_owner]
+        if pending:
+            parts[name] = pending
+            down[name] = [part for part in pending if part in state.hosts[name]["down"]]
+
+    def rank_master(name: str) -> tuple[bool, bool, str]:
+        was_interrupted = any(state.get_owner(name, part) == MOVING for part in master_parts)
+        return not down[name], not was_interrupted, name
+
+    def rank_node(name: str) -> tuple[bool, bool, str]:
+        was_interrupted = state.get_owner(name, NODE) == MOVING
+        return not was_interrupted, name not in state.masters, name
+
+    nodes = [name for name in state.hosts if state.get_owner(name, NODE) != new_owner]
+    nodes.sort(key=rank_node)
+    master_positions = [position for position, name in enumerate(nodes, start=1) if name in state.masters]
+    return AdoptionPlan(
+        recorded=list(state.records),
+        is_untouched=all(set(record["owners"].values()) == {KUBEADM} for record in state.records.values()),
+        masters=sorted(parts, key=rank_master),
         parts=parts,
         down=down,
         nodes=nodes,
-        # The first worker too.
-        alone=max((number for number, name in enumerate(nodes, 1) if name in cluster.masters), default=0) + 1,
-        daemon_sets=_daemon_sets(cluster),
+        # The first worker after the masters moves alone too.
+        alone=max(master_positions, default=0) + 1,
+        daemon_sets=_get_daemon_sets(state),
     )

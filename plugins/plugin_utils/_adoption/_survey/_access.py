@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: carries over authentication, authorization, admission and auditing of an API server."""
+"""Private to quorate.kubernetes: imports authentication, authorization, admission and auditing of an API server."""
 
 from __future__ import annotations
 
@@ -11,102 +11,133 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import (
-    API_SERVER,
-)
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import API_SERVER
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
-    _values,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
-    Carry,
-    Cluster,
-    Differ,
-    Finding,
-    Host,
-    Refuse,
+    Difference,
+    ImportedSetting,
+    KubeadmCluster,
+    KubeadmHost,
+    Refusal,
+    SurveyFinding,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
-    _flag_checks,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
-HEALTH = [{"path": path} for path in ("/livez", "/readyz", "/healthz")]
-"""The load balancers ask these without credentials."""
+HEALTH_CONDITIONS = [{"path": "/livez"}, {"path": "/readyz"}, {"path": "/healthz"}]
+"""The load balancers request these paths without credentials."""
 
 
-def authentication(_cluster: Cluster, host: Host) -> Iterator[Finding]:
-    config = _values.without(host.file(API_SERVER, "authentication-config") or {}, "apiVersion", "kind")
-    anonymous = config.pop("anonymous", None) or {"enabled": host.flag(API_SERVER, "anonymous-auth", "true").lower() in ("true", "t", "1")}
-    if anonymous.get("enabled"):
-        paths = anonymous.get("conditions")
-        config["anonymous"] = {"conditions": [*paths, *(one for one in HEALTH if one not in paths)] if paths else None}
+def survey_authentication(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+    """Combine the authentication file, --anonymous-auth and the OIDC flags into one AuthenticationConfiguration."""
+    document = host.get_file(API_SERVER, "authentication-config") or {}
+    config = _values.without_keys(document, "apiVersion", "kind")
+    anonymous = config.pop("anonymous", None)
+    if not anonymous:
+        anonymous = {"enabled": host.get_flag(API_SERVER, "anonymous-auth", "true").lower() in ("true", "t", "1")}
+
+    if not anonymous.get("enabled"):
+        yield Difference("The API servers answer anonymous health checks, because the load balancers need them.")
+    elif anonymous.get("conditions"):
+        conditions = [*anonymous["conditions"]]
+        missing = [condition for condition in HEALTH_CONDITIONS if condition not in anonymous["conditions"]]
+        config["anonymous"] = {"conditions": conditions + missing}
     else:
-        yield Differ("The API servers answer anonymous health checks, because the load balancers need them.")
-    if host.flag(API_SERVER, "oidc-issuer-url"):
-        config["jwt"] = [_jwt(host)]
-        yield Differ("The OIDC flags become an AuthenticationConfiguration, which accepts all asymmetric signing algorithms.")
+        config["anonymous"] = {"conditions": None}
+
+    if host.get_flag(API_SERVER, "oidc-issuer-url"):
+        config["jwt"] = [_build_jwt_authenticator(host)]
+        yield Difference(
+            "The OIDC flags become an AuthenticationConfiguration, which accepts all asymmetric signing algorithms."
+        )
     if config:
-        yield Carry("masters_authentication_config", config)
+        yield ImportedSetting("masters_authentication_config", config)
 
 
-def _jwt(host: Host) -> dict[str, Any]:
-    """The authenticator that the API server makes of its OIDC flags. Users and groups keep their names."""
+def _build_jwt_authenticator(host: KubeadmHost) -> dict[str, Any]:
+    """Build the authenticator that the API server makes of its OIDC flags. Users and groups keep their names."""
+    issuer = {
+        "url": host.get_flag(API_SERVER, "oidc-issuer-url"),
+        "audiences": [host.get_flag(API_SERVER, "oidc-client-id")],
+        "certificateAuthority": host.get_file(API_SERVER, _survey_model.OIDC_CA),
+    }
 
-    def flag(name: str, default: str = "") -> str:
-        return host.flag(API_SERVER, f"oidc-{name}", default)
+    username_claim = host.get_flag(API_SERVER, "oidc-username-claim", "sub")
+    username_prefix = host.get_flag(API_SERVER, "oidc-username-prefix")
+    if username_prefix == "-":
+        username_prefix = ""
+    elif not username_prefix and username_claim != "email":
+        username_prefix = f"{issuer['url']}#"
+    mappings = {"username": {"claim": username_claim, "prefix": username_prefix}}
+    groups_claim = host.get_flag(API_SERVER, "oidc-groups-claim")
+    if groups_claim:
+        mappings["groups"] = {"claim": groups_claim, "prefix": host.get_flag(API_SERVER, "oidc-groups-prefix")}
 
-    claim, authority = flag("username-claim", "sub"), host.file(API_SERVER, _survey_model.OIDC_CA)
-    prefix = flag("username-prefix") or ("" if claim == "email" else f"{flag('issuer-url')}#")
-    required = [text.partition("=") for text in host.answer["pods"][API_SERVER]["flags"].get("oidc-required-claim", ())]
-    return _settings.merge(
-        {
-            "issuer": {"url": flag("issuer-url"), "audiences": [flag("client-id")], "certificateAuthority": authority},
-            "claimMappings": {
-                "username": {"claim": claim, "prefix": "" if prefix == "-" else prefix},
-                "groups": {"claim": flag("groups-claim"), "prefix": flag("groups-prefix")} if flag("groups-claim") else None,
-            },
-            "claimValidationRules": [{"claim": name.strip(), "requiredValue": value.strip()} for name, _equals, value in required] or None,
-        }
-    )
+    rules = []
+    for requirement in host.get_flags(API_SERVER).get("oidc-required-claim", ()):
+        claim, _equals, value = requirement.partition("=")
+        rules.append({"claim": claim.strip(), "requiredValue": value.strip()})
+    # merge() drops the keys whose value is None.
+    return _settings.merge({"issuer": issuer, "claimMappings": mappings, "claimValidationRules": rules or None})
 
 
-def authorization(_cluster: Cluster, host: Host) -> Iterator[Finding]:
-    config, flags = host.file(API_SERVER, "authorization-config"), host.answer["pods"][API_SERVER]["flags"]
-    modes = (
-        [one["type"] for one in config["authorizers"]] if config else ",".join(flags.get("authorization-mode", ["AlwaysAllow"])).split(",")
-    )
+def check_authorization(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+    config = host.get_file(API_SERVER, "authorization-config")
+    flags = host.get_flags(API_SERVER)
+    if config:
+        modes = [authorizer["type"] for authorizer in config["authorizers"]]
+    else:
+        values = flags.get("authorization-mode", ["AlwaysAllow"])
+        modes = ",".join(values).split(",")
     if set(modes) != {"Node", "RBAC"}:
-        yield Refuse(f"The API server has the authorizers {show(','.join(modes))}", "Use Node and RBAC, as the collection does")
+        yield Refusal(
+            f"The API server has the authorizers {show(','.join(modes))}", "Use Node and RBAC, as the collection does"
+        )
 
 
-def admission(_cluster: Cluster, host: Host) -> Iterator[Finding]:
-    enabled = ",".join(host.answer["pods"][API_SERVER]["flags"].get("enable-admission-plugins", ()))
-    yield Carry(_flag_checks.API_SERVER, {"enable-admission-plugins": enabled.split(",") if enabled else None})
-    yield Carry("masters_pod_security_level", "privileged")
-    for plugin in (host.file(API_SERVER, "admission-control-config-file") or {}).get("plugins", ()):
-        name, config = plugin["name"], copy.deepcopy(plugin.get("configuration"))
-        if not config or any(text.endswith(("File", "Dir")) for text in _values.texts(config)):
-            yield Refuse(
-                f"The admission plugin {show(name)} needs a further file", "Put its settings below configuration, or remove the plugin"
+def survey_admission(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+    """Import the admission plugins with their settings, so that the same pods are admitted after the adoption."""
+    enabled = ",".join(host.get_flags(API_SERVER).get("enable-admission-plugins", ()))
+    enabled_plugins = enabled.split(",") if enabled else None
+    yield ImportedSetting(_flag_checks.API_SERVER, {"enable-admission-plugins": enabled_plugins})
+    yield ImportedSetting("masters_pod_security_level", "privileged")
+
+    document = host.get_file(API_SERVER, "admission-control-config-file") or {}
+    for plugin in document.get("plugins", ()):
+        name = plugin["name"]
+        config = copy.deepcopy(plugin.get("configuration"))
+        if not config or any(text.endswith(("File", "Dir")) for text in _values.iter_strings(config)):
+            yield Refusal(
+                f"The admission plugin {show(name)} needs a further file",
+                "Put its settings below configuration, or remove the plugin",
             )
             continue
         if name == "PodSecurity":
-            yield Carry("masters_pod_security_level", config.get("defaults", {}).pop("enforce", "") or "privileged")
-            yield Carry("masters_pod_security_exempt_namespaces", config.get("exemptions", {}).pop("namespaces", None) or [])
-        yield Carry("masters_admission_config", {name: config})
+            # These two settings have variables of their own.
+            level = config.get("defaults", {}).pop("enforce", "")
+            yield ImportedSetting("masters_pod_security_level", level or "privileged")
+            namespaces = config.get("exemptions", {}).pop("namespaces", None)
+            yield ImportedSetting("masters_pod_security_exempt_namespaces", namespaces or [])
+        yield ImportedSetting("masters_admission_config", {name: config})
 
 
-def audit(_cluster: Cluster, host: Host) -> Iterator[Finding]:
-    policy, path = host.file(API_SERVER, "audit-policy-file"), host.flag(API_SERVER, "audit-log-path")
-    ours = f"{_expressions.known().default('masters_audit_directory')}/audit.log"
-    if not (policy and path):
-        yield Differ(f"The API servers begin to write an audit log of up to 1.1 GB, to {ours}.")
-        return
-    yield Carry("masters_audit_policy", policy)
-    if path == "-":
-        yield Carry(_flag_checks.API_SERVER, {"audit-log-path": "-"})
+def survey_audit(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+    policy = host.get_file(API_SERVER, "audit-policy-file")
+    old_path = host.get_flag(API_SERVER, "audit-log-path")
     # The user of the API server becomes the owner of the directory, so it cannot be one that others use.
-    yield Differ(f"The audit log moves from {show(path)} to {'the journal' if path == '-' else ours}. Tell your log collector.")
-    if path != "-" and not all(host.flag(API_SERVER, f"audit-log-max{limit}") for limit in ("age", "backup", "size")):
-        yield Differ("Audit logs are kept for 30 days, in 10 files of 100 MB, unless the flags audit-log-max* say otherwise.")
+    new_path = f"{_expressions.known().default('masters_audit_directory')}/audit.log"
+    if not (policy and old_path):
+        yield Difference(f"The API servers begin to write an audit log of up to 1.1 GB, to {new_path}.")
+        return
+
+    yield ImportedSetting("masters_audit_policy", policy)
+    logs_to_stdout = old_path == "-"
+    destination = "the journal" if logs_to_stdout else new_path
+    yield Difference(f"The audit log moves from {show(old_path)} to {destination}. Tell your log collector.")
+    if logs_to_stdout:
+        yield ImportedSetting(_flag_checks.API_SERVER, {"audit-log-path": "-"})
+    elif not all(host.get_flag(API_SERVER, f"audit-log-max{limit}") for limit in ("age", "backup", "size")):
+        yield Difference(
+            "Audit logs are kept for 30 days, in 10 files of 100 MB, unless the flags audit-log-max* say otherwise."
+        )

@@ -1,11 +1,11 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: compares an inventory with what a fresh survey proposes."""
+"""Private to quorate.kubernetes: admits an inventory to the adoption if it has all that a fresh survey proposes."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show, show_hosts
@@ -13,81 +13,132 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
     _dns,
     _fixed,
     _flannel,
-    _given,
     _inventory_check,
     _report,
+    _user_inventory,
     _values,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
-    Cluster,
-    Need,
+    KubeadmCluster,
+    KubeadmHost,
+    ManualSetting,
     Proposal,
-    Refuse,
+    Refusal,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import scalar
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
-    _topology,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _topology
 
-ACCEPTED = "adopt_accept_differences"
+ACCEPT_VARIABLE = "adopt_accept_differences"
+
+SettingPath = tuple[str, ...]
+"""The name of a variable, followed by the keys that lead to a value in it."""
 
 
-def problems(
-    proposal: Proposal, *, topology: Topology, hostvars: Mapping[str, Mapping[str, Any]], template: Callable[[str], str]
+def find_problems(
+    proposal: Proposal,
+    *,
+    topology: Topology,
+    hostvars: Mapping[str, Mapping[str, Any]],
+    read_template: Callable[[str], str],
 ) -> list[str]:
-    """Why the cluster cannot be adopted with this inventory. C(template) returns the text of a template."""
+    """Return the reasons why the cluster cannot be adopted with this inventory.
+
+    Only the gravest kind is returned: refusals of the survey, wrong groups, changed fixed settings, or lost settings.
+    """
     cluster = proposal.cluster
     if proposal.is_refused or cluster is None:
-        return _report.sentences(proposal, Refuse)
-    if found := list(_group_problems(cluster, topology)):
-        return found
-    surveyed, lacking = _topology.topology(_inventory_check.inventory(cluster, proposal.variables)[0]), Proposal()
+        return _report.format_notes(proposal, Refusal)
+    group_problems = list(_check_groups(cluster, topology))
+    if group_problems:
+        return group_problems
+
+    proposed_inventory, _problems = _inventory_check.build_inventory(cluster, proposal.variables)
+    proposed_topology = _topology.topology(proposed_inventory)
+    fixed_problems = []
+    losses = Proposal()
     for host in cluster.hosts:
-        wanted, variables = proposal.variables[host.name], hostvars[host.name]
-        fixed = _fixed.settings(host=host.name, topology=surveyed, variables=wanted)
-        found += _fixed.differences(fixed, host=host.name, topology=topology, variables=variables)
-        places = [
-            path
-            for name, value in _values.without(wanted, "node_address").items()
-            for path in lost(value, _given.value(variables, name), name)
-        ]
-        if host.is_master and wanted["addons_coredns"] and _given.value(variables, "addons_coredns"):
-            is_same = template(_given.value(variables, _dns.VARIABLE)).split() == _dns.corefile(cluster).split()
-            places += [] if is_same else [(_dns.VARIABLE,)]
-        needs = [note.variable for note, hosts in proposal.notes.items() if isinstance(note, Need) and host.name in hosts]
-        for name, *path in (*places, *((name,) for name in needs if not variables.get(name))):
-            if name not in _given.value(variables, ACCEPTED):
-                # Without the value of the inventory, which may be secret.
-                what = f"{show('.'.join(path)) + ' in ' if path else ''}{name} is not what the cluster has"
-                lacking.note(Refuse(what, f"Run adopt_survey to see its value, or add {name} to {ACCEPTED}"), host.name)
-    return found or _report.sentences(lacking, Refuse)
+        variables = hostvars[host.name]
+        fixed = _fixed.collect_settings(
+            host=host.name, topology=proposed_topology, variables=proposal.variables[host.name]
+        )
+        fixed_problems += _fixed.find_differences(fixed, host=host.name, topology=topology, variables=variables)
+        for name, *keys in _find_lost_settings(proposal, cluster, host, variables, read_template):
+            if name not in _user_inventory.read_variable(variables, ACCEPT_VARIABLE):
+                losses.add_note(_explain_loss(name, keys), host.name)
+    return fixed_problems or _report.format_notes(losses, Refusal)
 
 
-def lost(wanted: Any, given: Any, *path: str) -> Iterator[tuple[str, ...]]:
-    """The places at which a value lacks what is wanted. It may have further keys, and further items in a list of texts."""
-    if isinstance(wanted, Mapping) and isinstance(given, Mapping):
-        for key, value in wanted.items():
-            yield from lost(value, given[key], *path, key) if key in given else [(*path, key)]
-    elif isinstance(wanted, list) and isinstance(given, list):
-        if wanted != given and not all(isinstance(item, str) and item in given for item in wanted):
+def list_replaced_daemon_sets(cluster: KubeadmCluster) -> list[str]:
+    """Return the names of the DaemonSets that systemd units replace."""
+    daemon_sets = list(cluster.api["proxy"])
+    if _flannel.is_replaced(cluster):
+        daemon_sets += cluster.api["flannel"]
+    return [daemon_set["name"] for daemon_set in daemon_sets]
+
+
+def _find_lost_settings(
+    proposal: Proposal,
+    cluster: KubeadmCluster,
+    host: KubeadmHost,
+    variables: Mapping[str, Any],
+    read_template: Callable[[str], str],
+) -> list[SettingPath]:
+    """Return the settings that a host has today, and would lose with these inventory variables."""
+    proposed = proposal.variables[host.name]
+    lost: list[SettingPath] = []
+    for name, value in _values.without_keys(proposed, "node_address").items():
+        lost += _find_missing_values(value, _user_inventory.read_variable(variables, name), name)
+
+    if host.is_master and proposed["addons_coredns"] and _user_inventory.read_variable(variables, "addons_coredns"):
+        template = _user_inventory.read_variable(variables, _dns.COREFILE_VARIABLE)
+        if read_template(template).split() != _dns.get_corefile(cluster).split():
+            lost.append((_dns.COREFILE_VARIABLE,))
+
+    for note, hosts in proposal.notes.items():
+        if isinstance(note, ManualSetting) and host.name in hosts and not variables.get(note.variable):
+            lost.append((note.variable,))
+    return lost
+
+
+def _find_missing_values(expected: Any, actual: Any, *path: str) -> Iterator[SettingPath]:
+    """Yield where C(actual) lacks what is expected. It may have more keys, and more items in a list of strings."""
+    if isinstance(expected, Mapping) and isinstance(actual, Mapping):
+        for key, value in expected.items():
+            if key in actual:
+                yield from _find_missing_values(value, actual[key], *path, key)
+            else:
+                yield (*path, key)
+    elif isinstance(expected, list) and isinstance(actual, list):
+        has_all_strings = all(isinstance(item, str) and item in actual for item in expected)
+        if expected != actual and not has_all_strings:
             yield path
-    elif scalar(wanted) != scalar(given):
+    elif scalar(expected) != scalar(actual):
         yield path
 
 
-def daemon_sets(cluster: Cluster) -> list[str]:
-    """Those that units replace."""
-    return [one["name"] for one in (*cluster.api["proxy"], *(cluster.api["flannel"] if _flannel.is_replaced(cluster) else ()))]
+def _explain_loss(variable: str, keys: Sequence[str]) -> Refusal:
+    """Name a lost setting without its value in the inventory, which may be secret."""
+    place = f"{show('.'.join(keys))} in {variable}" if keys else variable
+    return Refusal(
+        f"{place} is not what the cluster has",
+        f"Run adopt_survey to see its value, or add {variable} to {ACCEPT_VARIABLE}",
+    )
 
 
-def _group_problems(cluster: Cluster, topology: Topology) -> Iterator[str]:
+def _check_groups(cluster: KubeadmCluster, topology: Topology) -> Iterator[str]:
     for host in cluster.hosts:
-        if host.name != host.given:
-            yield f"The host {host.given} has to be named {host.name} in the inventory, like its Node."
-    groups = {**cluster.groups, "etcd": cluster.groups["masters"]}
-    for group, given in (("masters", topology["masters"]), ("workers", topology["workers"]), ("etcd", topology["etcd"])):
-        if missing := set(groups[group]).difference(given):
-            yield f"The group {group} lacks {show_hosts(sorted(missing))}. The groups have to describe the cluster as it is."
-        if further := set(given).difference(groups[group]):
-            yield f"The group {group} has {show_hosts(sorted(further))}, unlike the cluster. Change the groups after adopt_finish."
+        if host.name != host.original_name:
+            yield f"The host {host.original_name} has to be named {host.name} in the inventory, like its Node."
+
+    cluster_groups = {**cluster.groups, "etcd": cluster.groups["masters"]}
+    inventory_groups = {"masters": topology["masters"], "workers": topology["workers"], "etcd": topology["etcd"]}
+    for group, members in inventory_groups.items():
+        missing = sorted(set(cluster_groups[group]) - set(members))
+        extra = sorted(set(members) - set(cluster_groups[group]))
+        if missing:
+            yield f"The group {group} lacks {show_hosts(missing)}. The groups have to describe the cluster as it is."
+        if extra:
+            yield (
+                f"The group {group} has {show_hosts(extra)}, unlike the cluster. Change the groups after adopt_finish."
+            )

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: parses the files in the answer of a host, and takes the secrets out. Hosts have no parser for YAML or TOML."""
+"""Private to quorate.kubernetes: parses the files in the answer of a host, and takes the secrets out.
+
+The control node does this, because hosts have no parser for YAML or TOML.
+"""
 
 from __future__ import annotations
 
@@ -18,14 +21,17 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption impor
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values
 
-SECRET = "(secret)"
-MALFORMED = (AttributeError, LookupError, RecursionError, TypeError, ValueError)
+SECRET_PLACEHOLDER = "(secret)"
+MALFORMED_DATA_ERRORS = (AttributeError, LookupError, RecursionError, TypeError, ValueError)
 """What reading data of an unexpected shape raises. A host may return anything."""
 
 _SECRET_NAME = re.compile(r"(?i).*(password|secret|token|psk)|auth")
 _SECRET_TABLES = ("headers", "header", "staticPodURLHeader")
 _SECRET_TEXT = re.compile(
-    r"(?im)PRIVATE KEY-----|://[^/\s]+@|(password|secret|token|access_key)=(?!true|false)|^\s*(aws_access_key|credentials|password|secret)\s"
+    r"(?im)PRIVATE KEY-----"
+    r"|://[^/\s]+@"
+    r"|(password|secret|token|access_key)=(?!true|false)"
+    r"|^\s*(aws_access_key|credentials|password|secret)\s"
 )
 
 
@@ -33,106 +39,155 @@ class AnswerError(Exception):
     """A file of a host cannot be parsed. The message does not quote it."""
 
 
-def parsed(raw: Mapping[str, Any]) -> dict[str, Any]:
-    """The answer as the survey reads it. It may be logged."""
+def parse_answer(raw: Mapping[str, Any]) -> dict[str, Any]:
+    """Convert what kubeadm_info has read into the form that the survey uses. The result may be logged."""
     if "kubelet" not in raw:
         return {"traces": raw["traces"]}
-    manifests = {name: document(text, f"{_survey_model.MANIFESTS}/{name}") for name, text in raw["manifests"].items()}
-    own = {name: manifests.pop(f"{name}.yaml") for name in _survey_model.STATIC_PODS if f"{name}.yaml" in manifests}
-    found = {
-        **{key: raw.get(key) for key in ("traces", "system", "public", "missing_keys", "etcd")},
-        "kubelet": _unit(raw["kubelet"], document(raw["kubelet"]["config"], "the configuration of kubelet")),
-        "containerd": raw["containerd"] and _containerd(raw["containerd"]),
-        "pods": {name: _static_pod(pod["spec"], raw["processes"].get(name)) for name, pod in own.items()},
-        "other_pods": {file: _other_pod(pod) for file, pod in manifests.items() if pod},
-        "api": raw.get("api") and _api(raw["api"]),
-    }
-    return dict(without_secrets(found))
+    manifests = {}
+    for file, text in raw["manifests"].items():
+        manifests[file] = parse_document(text, f"{_survey_model.MANIFESTS}/{file}")
+
+    answer: dict[str, Any] = {key: raw.get(key) for key in ("traces", "system", "public", "missing_keys", "etcd")}
+    kubelet_config = parse_document(raw["kubelet"]["config"], "the configuration of kubelet")
+    answer["kubelet"] = _parse_unit(raw["kubelet"], kubelet_config)
+    answer["containerd"] = raw["containerd"] and _parse_containerd(raw["containerd"])
+    answer["pods"] = {}
+    for name in _survey_model.STATIC_PODS:
+        manifest = manifests.pop(f"{name}.yaml", None)
+        if manifest is not None:
+            answer["pods"][name] = _parse_static_pod(manifest["spec"], raw["processes"].get(name))
+    answer["other_pods"] = {file: _parse_other_pod(pod) for file, pod in manifests.items() if pod}
+    answer["api"] = raw.get("api") and _parse_api(raw["api"])
+    return dict(redact_secrets(answer))
 
 
-def document(text: str, name: str) -> dict[str, Any]:
-    """The mapping in a file of YAML or JSON, with the types of JSON."""
+def parse_document(text: str, name: str) -> dict[str, Any]:
+    """Return the first mapping in a YAML or JSON file, with the types of JSON. C(name) is for the error."""
+    if text.lstrip().startswith("{"):
+        # JSON may be indented with tabs, which the YAML parser rejects.
+        text = text.expandtabs()
     try:
-        found: Any = next(filter(None, yaml.safe_load_all(text.expandtabs() if text.lstrip().startswith("{") else text)), {})
+        non_empty_documents = filter(None, yaml.safe_load_all(text))
+        document: Any = next(non_empty_documents, {})
     except yaml.YAMLError:
-        found = None
-    if not isinstance(found, dict) or _text_values.size_problem(found):
+        document = None
+    if not isinstance(document, dict) or _text_values.size_problem(document):
         raise AnswerError(f"{name} is no YAML mapping of a usual size")
-    return dict(json.loads(json.dumps(found, default=str)))
+    return dict(json.loads(json.dumps(document, default=str)))
 
 
-def without_secrets(value: Any, name: str = "") -> Any:
-    # A proxy may lack its scheme.
-    if (value and name in _SECRET_TABLES) or (name.endswith("_proxy") and "@" in str(value)):
-        return SECRET
+def redact_secrets(value: Any, name: str = "") -> Any:
+    """Return a copy with a placeholder for all that looks like a secret. C(name) is the key of the value."""
+    if value and name in _SECRET_TABLES:
+        return SECRET_PLACEHOLDER
+    # The address of a proxy may lack its scheme, so that _SECRET_TEXT would miss its password.
+    if name.endswith("_proxy") and "@" in str(value):
+        return SECRET_PLACEHOLDER
     if isinstance(value, Mapping):
-        return {key: without_secrets(item, "" if name == "labels" else key) for key, item in value.items()}
+        if name == "labels":
+            # The name of a label does not make its value a secret.
+            return {key: redact_secrets(item) for key, item in value.items()}
+        return {key: redact_secrets(item, key) for key, item in value.items()}
     if isinstance(value, list):
-        return [without_secrets(item, name) for item in value]
-    return SECRET if value and isinstance(value, str) and (_SECRET_NAME.fullmatch(name) or _SECRET_TEXT.search(value)) else value
+        return [redact_secrets(item, name) for item in value]
+    if value and isinstance(value, str) and (_SECRET_NAME.fullmatch(name) or _SECRET_TEXT.search(value)):
+        return SECRET_PLACEHOLDER
+    return value
 
 
-def key_digest(secret: str) -> str:
-    """Tells whether two masters have the same encryption key."""
+def hash_encryption_key(secret: str) -> str:
+    """Return a digest that shows whether two masters have the same key, without revealing the key."""
     return hashlib.sha256(secret.encode()).hexdigest()[:16]
 
 
-def _unit(unit: Mapping[str, Any], config: Mapping[str, Any]) -> dict[str, Any]:
-    return {**_values.without(unit, "arguments", "default"), "flags": _survey_model.flags(unit["arguments"]), "config": config}
+def _parse_unit(unit: Mapping[str, Any], config: Mapping[str, Any]) -> dict[str, Any]:
+    parsed = _values.without_keys(unit, "arguments", "default")
+    parsed["flags"] = _survey_model.flags(unit["arguments"])
+    parsed["config"] = config
+    return parsed
 
 
-def _containerd(unit: Mapping[str, Any]) -> dict[str, Any]:
-    return _unit(unit, _values.beyond(tomllib.loads(unit["config"]), tomllib.loads(unit["default"])))
+def _parse_containerd(unit: Mapping[str, Any]) -> dict[str, Any]:
+    config = tomllib.loads(unit["config"])
+    defaults = tomllib.loads(unit["default"])
+    return _parse_unit(unit, _values.without_defaults(config, defaults))
 
 
-def _pod(spec: Mapping[str, Any]) -> dict[str, Any]:
-    """What matters of a pod and its first container. Of the environment only the names, because values may be secret."""
-    first, *sidecars = spec["containers"]
+def _parse_pod_spec(spec: Mapping[str, Any]) -> dict[str, Any]:
+    """Summarise a pod and its first container. Environment variables lose their values, which may be secret."""
+    container, *sidecars = spec["containers"]
     volumes = {volume["name"]: volume for volume in spec.get("volumes") or ()}
+    image = container["image"]
+    command = container.get("command") or ()
+    arguments = container.get("args") or ()
+    flags = _survey_model.flags([*command[1:], *arguments])
+    environment = [entry["name"] for entry in container.get("env") or ()]
+    if container.get("envFrom"):
+        environment.append("envFrom")
+    mounts = {}
+    for mount in container.get("volumeMounts") or ():
+        path = mount["mountPath"].rstrip("/")
+        mounts[path] = _get_mount_source(volumes[mount["name"]], mount)
     return {
-        "image": first["image"],
-        "flags": _survey_model.flags([*(first.get("command") or ())[1:], *(first.get("args") or ())]),
-        "environment": [entry["name"] for entry in first.get("env") or ()] + (["envFrom"] if first.get("envFrom") else []),
-        "mounts": {mount["mountPath"].rstrip("/"): _source(volumes[mount["name"]], mount) for mount in first.get("volumeMounts") or ()},
-        "resources": first.get("resources") or {},
-        "sidecars": [container["name"] for container in sidecars],
-        "init": [container["name"] for container in spec.get("initContainers") or ()],
-        "spec": _values.without(spec, "containers", "initContainers", "volumes"),
+        "image": image,
+        "flags": flags,
+        "environment": environment,
+        "mounts": mounts,
+        "resources": container.get("resources") or {},
+        "sidecars": [sidecar["name"] for sidecar in sidecars],
+        "init": [init_container["name"] for init_container in spec.get("initContainers") or ()],
+        "spec": _values.without_keys(spec, "containers", "initContainers", "volumes"),
     }
 
 
-def _source(volume: Mapping[str, Any], mount: Mapping[str, Any]) -> str:
-    """The path on the host, or the name of a ConfigMap."""
+def _get_mount_source(volume: Mapping[str, Any], mount: Mapping[str, Any]) -> str:
+    """Return the path on the host, or the name of a ConfigMap."""
     source = volume.get("hostPath", {}).get("path") or volume.get("configMap", {}).get("name", "")
     return f"{source}/{mount.get('subPath', '')}".rstrip("/")
 
 
-def _static_pod(spec: Mapping[str, Any], process: Mapping[str, Any] | None) -> dict[str, Any]:
-    pod, texts = _pod(spec), process["files"] if process else {}
-    files: dict[str, Any] = {
-        flag: text if flag == _survey_model.OIDC_CA else document(text, f"the file of --{flag}") for flag, text in texts.items()
-    }
-    for entry in files.get(_survey_model.ENCRYPTION, {}).get("resources", ()):
-        for settings in (settings or {} for provider in entry["providers"] for settings in provider.values()):
-            for key in settings.get("keys", ()):
-                key["digest"] = key_digest(key.pop("secret"))
-    return {**pod, "files": files, "runs": process is not None and _survey_model.flags(process["arguments"]) == pod["flags"]}
+def _parse_static_pod(spec: Mapping[str, Any], process: Mapping[str, Any] | None) -> dict[str, Any]:
+    pod = _parse_pod_spec(spec)
+    files: dict[str, Any] = {}
+    if process:
+        for flag, text in process["files"].items():
+            is_pem = flag == _survey_model.OIDC_CA
+            files[flag] = text if is_pem else parse_document(text, f"the file of --{flag}")
+    _replace_keys_with_digests(files.get(_survey_model.ENCRYPTION, {}))
+    pod["files"] = files
+    pod["runs"] = process is not None and _survey_model.flags(process["arguments"]) == pod["flags"]
+    return pod
 
 
-def _other_pod(pod: Mapping[str, Any]) -> dict[str, Any]:
-    paths = [volume["hostPath"]["path"] for volume in pod.get("spec", {}).get("volumes") or () if "hostPath" in volume]
+def _replace_keys_with_digests(encryption_config: Mapping[str, Any]) -> None:
+    for entry in encryption_config.get("resources", ()):
+        for provider in entry["providers"]:
+            for settings in filter(None, provider.values()):
+                for key in settings.get("keys", ()):
+                    key["digest"] = hash_encryption_key(key.pop("secret"))
+
+
+def _parse_other_pod(pod: Mapping[str, Any]) -> dict[str, Any]:
+    """Summarise a static pod that is not kubeadm's."""
+    volumes = pod.get("spec", {}).get("volumes") or ()
+    paths = [volume["hostPath"]["path"] for volume in volumes if "hostPath" in volume]
     return {"name": pod.get("metadata", {}).get("name", ""), "paths": paths}
 
 
-def _api(api: Mapping[str, Any]) -> dict[str, Any]:
-    return {**api, **{kind: [_workload(one) for one in api[kind]] for kind in ("proxy", "flannel", "dns") if kind in api}}
+def _parse_api(api: Mapping[str, Any]) -> dict[str, Any]:
+    parsed = {**api}
+    for kind in ("proxy", "flannel", "dns"):
+        if kind in api:
+            parsed[kind] = [_parse_workload(workload) for workload in api[kind]]
+    return parsed
 
 
-def _workload(workload: Mapping[str, Any]) -> dict[str, Any]:
+def _parse_workload(workload: Mapping[str, Any]) -> dict[str, Any]:
+    """Summarise a DaemonSet or a Deployment. Of the files that the survey does not know, only the names are kept."""
     files: dict[str, Any] = dict.fromkeys(workload["files"])
     for name, text in workload["files"].items():
         if name in ("config.conf", "net-conf.json", "cni-conf.json"):
-            files[name] = document(text, f"{name} of {workload['name']}")
+            files[name] = parse_document(text, f"{name} of {workload['name']}")
         elif name == "Corefile":
             files[name] = text
-    return {**_values.without(workload, "pod"), **_pod(workload["pod"]), "files": files}
+    return {**_values.without_keys(workload, "pod"), **_parse_pod_spec(workload["pod"]), "files": files}

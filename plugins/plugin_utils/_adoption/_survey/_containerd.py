@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: carries over the settings in which containerd differs from its own defaults. It keeps its version."""
+"""Private to quorate.kubernetes: imports the settings in which containerd differs from its own defaults.
+
+containerd keeps its version during the adoption, so these defaults stay the same.
+"""
 
 from __future__ import annotations
 
@@ -12,94 +15,126 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
-    _answer,
-    _values,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _answer, _values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
-    Carry,
-    Cluster,
-    Differ,
-    Finding,
-    Host,
-    Need,
-    Refuse,
+    Difference,
+    ImportedSetting,
+    KubeadmCluster,
+    KubeadmHost,
+    ManualSetting,
+    Refusal,
+    SurveyFinding,
 )
 
-OLDEST = (2, 1)
+MIN_VERSION = (2, 1)
 """The first version with bin_dirs, which the configuration of the collection has."""
 
-IMAGES, RUNTIME = "io.containerd.cri.v1.images", "io.containerd.cri.v1.runtime"
-CNI_PLUGINS = "/opt/cni/bin"
-CGROUPFS = Refuse(
-    "The node has the cgroup driver cgroupfs", "Drain it, and set SystemdCgroup of containerd and cgroupDriver of kubelet for systemd"
+IMAGES_PLUGIN = "io.containerd.cri.v1.images"
+RUNTIME_PLUGIN = "io.containerd.cri.v1.runtime"
+CNI_BINARY_DIRECTORY = "/opt/cni/bin"
+CGROUPFS_REFUSAL = Refusal(
+    "The node has the cgroup driver cgroupfs",
+    "Drain it, and set SystemdCgroup of containerd and cgroupDriver of kubelet for systemd",
 )
-_SOCKET = re.compile(r"(unix://)?(/var)?/run/containerd/containerd\.sock|")
-_PROXY = {"http_proxy": "http", "https_proxy": "https"}
+_DEFAULT_SOCKET_OR_EMPTY = re.compile(r"(unix://)?(/var)?/run/containerd/containerd\.sock|")
+_PROXY_KEYS = {"http_proxy": "http", "https_proxy": "https"}
 
 
-def version(host: Host) -> str:
-    """Without the suffix of a distribution. Empty for another runtime."""
-    return "".join(re.findall(r"^containerd://v?(\d+\.\d+\.\d+)", host.node["runtime"]))
+def get_version(host: KubeadmHost) -> str:
+    """Return the version of containerd without a distribution's suffix, or an empty string for another runtime."""
+    match = re.match(r"containerd://v?(\d+\.\d+\.\d+)", host.node["runtime"])
+    return match[1] if match else ""
 
 
-def settings(_cluster: Cluster, host: Host) -> Iterator[Finding]:
+def survey_containerd(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
     unit = host.answer["containerd"]
-    if not (
-        version(host) and unit and _SOCKET.fullmatch(host.kubelet_setting("container-runtime-endpoint", "containerRuntimeEndpoint", ""))
-    ):
-        yield Refuse(
-            f"The runtime {show(host.node['runtime'])} is not containerd.service with its usual socket", "Switch the node to that first"
+    version = get_version(host)
+    if not (version and unit and _uses_default_socket(host)):
+        yield Refusal(
+            f"The runtime {show(host.node['runtime'])} is not containerd.service with its usual socket",
+            "Switch the node to that first",
         )
-    elif tuple(map(int, version(host).split("."))) < OLDEST:
-        yield Refuse(
-            f"containerd {version(host)} cannot read the configuration of the collection", f"Upgrade it to {OLDEST[0]}.{OLDEST[1]} or later"
+    elif tuple(map(int, version.split("."))) < MIN_VERSION:
+        yield Refusal(
+            f"containerd {version} cannot read the configuration of the collection",
+            f"Upgrade it to {MIN_VERSION[0]}.{MIN_VERSION[1]} or later",
         )
     else:
-        yield from _unit(unit)
-        yield from _config(copy.deepcopy(unit["config"]))
+        yield from _survey_unit(unit)
+        yield from _survey_config(copy.deepcopy(unit["config"]))
 
 
-def _unit(unit: Mapping[str, Any]) -> Iterator[Finding]:
+def _uses_default_socket(host: KubeadmHost) -> bool:
+    endpoint = host.get_kubelet_setting("container-runtime-endpoint", "containerRuntimeEndpoint", "")
+    return bool(_DEFAULT_SOCKET_OR_EMPTY.fullmatch(endpoint))
+
+
+def _survey_unit(unit: Mapping[str, Any]) -> Iterator[SurveyFinding]:
     if unit["kill_mode"] != "process":
-        yield Refuse(
-            f"containerd.service has KillMode {show(unit['kill_mode'])}, so its stop may end all containers", "Set KillMode=process"
+        yield Refusal(
+            f"containerd.service has KillMode {show(unit['kill_mode'])}, so its stop may end all containers",
+            "Set KillMode=process",
         )
-    for flag in _values.without(unit["flags"], "config", "c"):
-        yield Refuse(f"containerd has the flag {show(flag)}", "Move the setting to its config.toml")
+    for flag in _values.without_keys(unit["flags"], "config", "c"):
+        yield Refusal(f"containerd has the flag {show(flag)}", "Move the setting to its config.toml")
     if unit["open_files"] != "1024":
-        yield Differ(
-            f"containerd has LimitNOFILE {show(unit['open_files'])}. Without a drop-in, new containers get the default of systemd."
+        yield Difference(
+            f"containerd has LimitNOFILE {show(unit['open_files'])}. "
+            "Without a drop-in, new containers get the default of systemd."
         )
-    proxy = {key: unit["proxy"][name] for name, key in _PROXY.items() if unit["proxy"].get(name)}
-    if _answer.SECRET in proxy.values():
-        yield Need("container_runtime_proxy", "the proxy of containerd has a password")
+
+    environment = unit["proxy"]
+    proxy = {key: environment[name] for name, key in _PROXY_KEYS.items() if environment.get(name)}
+    if _answer.SECRET_PLACEHOLDER in proxy.values():
+        yield ManualSetting("container_runtime_proxy", "the proxy of containerd has a password")
     elif proxy:
-        yield Carry("container_runtime_proxy", {**proxy, "no_proxy": re.findall(r"[^,\s]+", unit["proxy"].get("no_proxy", ""))})
+        proxy["no_proxy"] = re.findall(r"[^,\s]+", environment.get("no_proxy", ""))
+        yield ImportedSetting("container_runtime_proxy", proxy)
 
 
-def _config(config: dict[str, Any]) -> Iterator[Finding]:
-    def section(*path: str) -> dict[str, Any]:
-        return _values.at(config, "plugins", *path) or {}
+def _survey_config(config: dict[str, Any]) -> Iterator[SurveyFinding]:
+    """Remove from C(config) what the collection sets itself, and import the rest."""
+    runc_options = _get_plugin_table(config, RUNTIME_PLUGIN, "containerd", "runtimes", "runc", "options")
+    if runc_options.pop("SystemdCgroup", None) is not True:
+        yield CGROUPFS_REFUSAL
+    if os.path.basename(runc_options.get("BinaryName", "")) == "runc":
+        del runc_options["BinaryName"]
 
-    options, cni = section(RUNTIME, "containerd", "runtimes", "runc", "options"), section(RUNTIME, "cni")
-    if options.pop("SystemdCgroup", None) is not True:
-        yield CGROUPFS
-    if os.path.basename(options.get("BinaryName", "")) == "runc":
-        del options["BinaryName"]
-    if {cni.pop("bin_dir", ""), *cni.pop("bin_dirs", ())} - {"", CNI_PLUGINS} or "conf_dir" in cni:
-        yield Refuse("containerd has other directories for CNI than the collection", f"Use {CNI_PLUGINS} and /etc/cni/net.d")
-    if section(IMAGES, "pinned_images").get("sandbox", "").startswith("registry.k8s.io/pause"):
-        del section(IMAGES, "pinned_images")["sandbox"]
-    for registry, own in section(IMAGES, "registry", "configs").items():
-        if own.pop("auth", None):
-            yield Need("container_runtime_registries", f"containerd has a login for {show(registry)}")
-    if set(config.pop("imports", ())) - {"/etc/containerd/config.toml"}:
-        yield Differ("The settings of the files that containerd imports move into container_runtime_config.")
-    if own := _without_empty_tables(_values.without(config, "version", "required_plugins")):
-        yield Carry("container_runtime_config", own)
+    cni = _get_plugin_table(config, RUNTIME_PLUGIN, "cni")
+    binary_directories = {cni.pop("bin_dir", ""), *cni.pop("bin_dirs", ())}
+    if binary_directories - {"", CNI_BINARY_DIRECTORY} or "conf_dir" in cni:
+        yield Refusal(
+            "containerd has other directories for CNI than the collection",
+            f"Use {CNI_BINARY_DIRECTORY} and /etc/cni/net.d",
+        )
+
+    pinned_images = _get_plugin_table(config, IMAGES_PLUGIN, "pinned_images")
+    if pinned_images.get("sandbox", "").startswith("registry.k8s.io/pause"):
+        del pinned_images["sandbox"]
+
+    registries = _get_plugin_table(config, IMAGES_PLUGIN, "registry", "configs")
+    for registry, settings in registries.items():
+        if settings.pop("auth", None):
+            yield ManualSetting("container_runtime_registries", f"containerd has a login for {show(registry)}")
+
+    imported_files = set(config.pop("imports", ()))
+    if imported_files - {"/etc/containerd/config.toml"}:
+        yield Difference("The settings of the files that containerd imports move into container_runtime_config.")
+
+    overrides = _without_empty_tables(_values.without_keys(config, "version", "required_plugins"))
+    if overrides:
+        yield ImportedSetting("container_runtime_config", overrides)
+
+
+def _get_plugin_table(config: Mapping[str, Any], *path: str) -> dict[str, Any]:
+    return _values.get_nested(config, "plugins", *path) or {}
 
 
 def _without_empty_tables(config: Mapping[str, Any]) -> dict[str, Any]:
-    inner = {name: _without_empty_tables(value) if isinstance(value, Mapping) else value for name, value in config.items()}
-    return {name: value for name, value in inner.items() if value != {}}
+    trimmed = {}
+    for name, value in config.items():
+        if isinstance(value, Mapping):
+            value = _without_empty_tables(value)
+        if value != {}:
+            trimmed[name] = value
+    return trimmed

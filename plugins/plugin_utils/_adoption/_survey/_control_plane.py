@@ -1,11 +1,12 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: carries over the flags of the API server, the controller manager and the scheduler."""
+"""Private to quorate.kubernetes: imports the flags of the API server, the controller manager and the scheduler."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
+from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
@@ -17,23 +18,17 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._surv
     SCHEDULER,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
-    _flags,
-    _values,
-    _workloads,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _flags, _values, _workloads
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
-    Carry,
-    Cluster,
-    Finding,
-    Host,
-    Refuse,
+    ImportedSetting,
+    KubeadmCluster,
+    KubeadmHost,
+    Refusal,
+    SurveyFinding,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
-    _flag_checks,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks
 
-API_FILES = {
+API_SERVER_PKI_FILES = {
     "client-ca-file": "ca.crt",
     "etcd-cafile": "etcd/ca.crt",
     "etcd-certfile": "apiserver-etcd-client.crt",
@@ -48,7 +43,7 @@ API_FILES = {
     "tls-cert-file": "apiserver.crt",
     "tls-private-key-file": "apiserver.key",
 }
-API_USUAL = {
+API_SERVER_DEFAULTS = {
     "allow-privileged": "true",
     "kubelet-certificate-authority": f"{PKI}/ca.crt",
     "kubelet-preferred-address-types": "InternalIP,ExternalIP,Hostname",
@@ -57,82 +52,129 @@ API_USUAL = {
     "requestheader-group-headers": "X-Remote-Group",
     "requestheader-username-headers": "X-Remote-User",
 }
-API_HANDLED = (
+API_SERVER_HANDLED_FLAGS = (
     *_survey_model.FILE_FLAGS[API_SERVER],
-    *("anonymous-auth", "audit-log-path", "authorization-mode", "enable-admission-plugins", "enable-bootstrap-token-auth"),
-    *("etcd-servers", "oidc-.*", "secure-port", "service-cluster-ip-range"),
+    "anonymous-auth",
+    "audit-log-path",
+    "authorization-mode",
+    "enable-admission-plugins",
+    "enable-bootstrap-token-auth",
+    "etcd-servers",
+    "oidc-.*",
+    "secure-port",
+    "service-cluster-ip-range",
 )
-CONTROLLER_FILES = {
+CONTROLLER_MANAGER_PKI_FILES = {
     "client-ca-file": "ca.crt",
     "requestheader-client-ca-file": "front-proxy-ca.crt",
     "root-ca-file": "ca.crt",
     "service-account-private-key-file": "sa.key",
 }
-KUBECONFIGS = ("kubeconfig", "authentication-kubeconfig", "authorization-kubeconfig")
-USUAL = {"bind-address": "127.0.0.1", "leader-elect": "true", "allocate-node-cidrs": "true", "use-service-account-credentials": "true"}
-OF_BOOTSTRAP_TOKENS = ("bootstrapsigner", "tokencleaner")
+KUBECONFIG_FLAGS = ("kubeconfig", "authentication-kubeconfig", "authorization-kubeconfig")
+CONTROLLER_DEFAULTS = {
+    "bind-address": "127.0.0.1",
+    "leader-elect": "true",
+    "allocate-node-cidrs": "true",
+    "use-service-account-credentials": "true",
+}
+"""kubeadm's flags for the controller manager and the scheduler."""
+
+BOOTSTRAP_TOKEN_CONTROLLERS = ("bootstrapsigner", "tokencleaner")
+SCHEDULER_CLIENT_FLAGS = (
+    ("kube-api-qps", "qps", float),
+    ("kube-api-burst", "burst", int),
+    ("kube-api-content-type", "contentType", str),
+)
+"""Flags with their key and type in clientConnection. The scheduler ignores them once it has a configuration file."""
 
 
-def api_server(cluster: Cluster, host: Host) -> Iterator[Finding]:
-    variable, files = _flag_checks.API_SERVER, {flag: f"{PKI}/{name}" for flag, name in API_FILES.items()}
-    issuer, usual_issuer = host.flag(API_SERVER, "service-account-issuer"), f"https://kubernetes.default.svc.{cluster.domain}"
-    # Defaults of Kubernetes that the collection changes. The flags of the cluster come later, and win.
-    yield Carry(
-        variable, {"service-account-extend-token-expiration": True, **({"api-audiences": issuer} if issuer != usual_issuer else {})}
-    )
-    yield from _pod(host, API_SERVER, in_place=files.values())
-    yield from _flags.carried(
+def survey_api_server(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+    issuer = host.get_flag(API_SERVER, "service-account-issuer")
+    default_issuer = f"https://kubernetes.default.svc.{cluster.domain}"
+    # The collection changes these defaults of Kubernetes. The flags of the cluster are imported later, and win.
+    upstream_defaults: dict[str, Any] = {"service-account-extend-token-expiration": True}
+    if issuer != default_issuer:
+        upstream_defaults["api-audiences"] = issuer
+    yield ImportedSetting(_flag_checks.API_SERVER, upstream_defaults)
+
+    files = {flag: f"{PKI}/{name}" for flag, name in API_SERVER_PKI_FILES.items()}
+    yield from _check_static_pod(host, API_SERVER, host_paths=files.values())
+    yield from _flags.import_flags(
         API_SERVER,
-        host.answer["pods"][API_SERVER]["flags"],
-        variable=variable,
+        host.get_flags(API_SERVER),
+        variable=_flag_checks.API_SERVER,
         required={**files, "advertise-address": host.address, "etcd-servers-overrides": ""},
-        usual={**API_USUAL, "service-account-issuer": usual_issuer},
-        handled="|".join(API_HANDLED),
+        defaults={**API_SERVER_DEFAULTS, "service-account-issuer": default_issuer},
+        handled="|".join(API_SERVER_HANDLED_FLAGS),
     )
 
 
-def controller_manager(cluster: Cluster, host: Host) -> Iterator[Finding]:
-    variable, flags = _flag_checks.CONTROLLERS, host.answer["pods"][CONTROLLERS]["flags"]
-    files = {flag: f"{PKI}/{name}" for flag, name in CONTROLLER_FILES.items()} | dict.fromkeys(
-        KUBECONFIGS, f"{DIRECTORY}/controller-manager.conf"
-    )
-    controllers = [name for name in ",".join(flags.get("controllers", ["*"])).split(",") if name not in OF_BOOTSTRAP_TOKENS]
+def survey_controller_manager(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+    flags = host.get_flags(CONTROLLERS)
+    enabled = ",".join(flags.get("controllers", ["*"])).split(",")
+    controllers = [name for name in enabled if name not in BOOTSTRAP_TOKEN_CONTROLLERS]
     if controllers != ["*"]:
-        yield Carry("masters_controllers", controllers)
+        yield ImportedSetting("masters_controllers", controllers)
     if "allocate-node-cidrs" not in flags:
-        yield Carry(variable, {"allocate-node-cidrs": False})
-    if not cluster.pods:
-        yield Carry(variable, {"cluster-cidr": None})
-    yield from _pod(host, CONTROLLERS, in_place=files.values())
-    handled = r"cluster-(cidr|name|signing-(cert-file|key-file|duration))|controllers|service-cluster-ip-range"
-    yield from _flags.carried(CONTROLLERS, flags, variable=variable, required=files, usual=USUAL, handled=handled)
+        yield ImportedSetting(_flag_checks.CONTROLLERS, {"allocate-node-cidrs": False})
+    if not cluster.pod_networks:
+        yield ImportedSetting(_flag_checks.CONTROLLERS, {"cluster-cidr": None})
+
+    files = {flag: f"{PKI}/{name}" for flag, name in CONTROLLER_MANAGER_PKI_FILES.items()}
+    for flag in KUBECONFIG_FLAGS:
+        files[flag] = f"{DIRECTORY}/controller-manager.conf"
+    yield from _check_static_pod(host, CONTROLLERS, host_paths=files.values())
+    yield from _flags.import_flags(
+        CONTROLLERS,
+        flags,
+        variable=_flag_checks.CONTROLLERS,
+        required=files,
+        defaults=CONTROLLER_DEFAULTS,
+        handled=r"cluster-(cidr|name|signing-(cert-file|key-file|duration))|controllers|service-cluster-ip-range",
+    )
 
 
-def scheduler(_cluster: Cluster, host: Host) -> Iterator[Finding]:
-    flags, kubeconfig = host.answer["pods"][SCHEDULER]["flags"], f"{DIRECTORY}/scheduler.conf"
-    given = host.file(SCHEDULER, "config")
-    config = _settings.merge(given or {}, {"apiVersion": None, "kind": None, "clientConnection": {"kubeconfig": None}})
-    # The collection uses a configuration file, with which the scheduler ignores these flags.
-    for flag, key, kind in (
-        ("kube-api-qps", "qps", float),
-        ("kube-api-burst", "burst", int),
-        ("kube-api-content-type", "contentType", str),
-    ):
-        if flag in flags and not given:
-            config["clientConnection"][key] = kind(flags[flag][-1])
-    if any(text.endswith("File") or text == "keyData" for text in _values.texts(config)):
-        yield Refuse(
-            "The configuration of the scheduler has a key, or names a file", "Remove that part, and add it again after the adoption"
+def survey_scheduler(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+    config = _build_scheduler_config(host)
+    overrides = {name: value for name, value in config.items() if value != {}}
+    if any(text.endswith("File") or text == "keyData" for text in _values.iter_strings(config)):
+        yield Refusal(
+            "The configuration of the scheduler has a key, or names a file",
+            "Remove that part, and add it again after the adoption",
         )
-    elif config := {name: value for name, value in config.items() if value != {}}:
-        yield Carry("masters_scheduler_config", config)
-    yield from _pod(host, SCHEDULER, in_place=[kubeconfig])
-    usual, handled = USUAL | dict.fromkeys(KUBECONFIGS, kubeconfig), r"config|(contention-)?profiling|kube-api-.*"
-    yield from _flags.carried(SCHEDULER, flags, variable=_flag_checks.SCHEDULER, usual=usual, handled=handled)
+    elif overrides:
+        yield ImportedSetting("masters_scheduler_config", overrides)
+
+    kubeconfig = f"{DIRECTORY}/scheduler.conf"
+    yield from _check_static_pod(host, SCHEDULER, host_paths=[kubeconfig])
+    yield from _flags.import_flags(
+        SCHEDULER,
+        host.get_flags(SCHEDULER),
+        variable=_flag_checks.SCHEDULER,
+        defaults=CONTROLLER_DEFAULTS | dict.fromkeys(KUBECONFIG_FLAGS, kubeconfig),
+        handled=r"config|(contention-)?profiling|kube-api-.*",
+    )
 
 
-def _pod(host: Host, name: str, *, in_place: Collection[str]) -> Iterator[Finding]:
+def _build_scheduler_config(host: KubeadmHost) -> dict[str, Any]:
+    """Return the settings for the scheduler's configuration file, which the collection always uses."""
+    flags = host.get_flags(SCHEDULER)
+    document = host.get_file(SCHEDULER, "config")
+    removals = {"apiVersion": None, "kind": None, "clientConnection": {"kubeconfig": None}}
+    config = _settings.merge(document or {}, removals)
+    for flag, key, convert in SCHEDULER_CLIENT_FLAGS:
+        if flag in flags and not document:
+            config["clientConnection"][key] = convert(flags[flag][-1])
+    return config
+
+
+def _check_static_pod(host: KubeadmHost, name: str, *, host_paths: Collection[str]) -> Iterator[SurveyFinding]:
     pod = host.answer["pods"][name]
-    for flag in (flag for flag, content in pod["files"].items() if not content):
-        yield Refuse(f"The file of --{show_name(flag)} of {name} is missing or empty in its pod", "Restore it as a regular file")
-    yield from _workloads.extras(name, pod, in_place=in_place, copied=[host.flag(name, flag) for flag in (*pod["files"], "audit-log-path")])
+    for flag, content in pod["files"].items():
+        if not content:
+            yield Refusal(
+                f"The file of --{show_name(flag)} of {name} is missing or empty in its pod",
+                "Restore it as a regular file",
+            )
+    imported_paths = [host.get_flag(name, flag) for flag in (*pod["files"], "audit-log-path")]
+    yield from _workloads.check_pod(name, pod, host_paths=host_paths, imported_paths=imported_paths)

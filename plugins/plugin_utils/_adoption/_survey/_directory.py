@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: writes the files of a survey on the control node. It keeps a copy of each file that it replaces."""
+"""Private to quorate.kubernetes: writes the files of a survey on the control node, and keeps what they replace."""
 
 from __future__ import annotations
 
@@ -12,29 +12,40 @@ from collections.abc import Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 
-COPIES = ".replaced"
+COPIES_DIRECTORY = ".replaced"
 """Ansible reads no directory whose name begins with a dot."""
 
 
-def changes(directory: str, files: Mapping[str, str | None]) -> dict[str, bytes | None]:
-    """The files whose content differs. None is a file that must not exist."""
-    wanted = {name: None if text is None else text.encode(errors="replace") for name, text in files.items()}
-    return {name: content for name, content in wanted.items() if _local.read(os.path.join(directory, name)) != content}
+def find_changes(directory: str, files: Mapping[str, str | None]) -> dict[str, bytes | None]:
+    """Return the files whose content differs from that in the directory. None stands for a file that must not exist."""
+    changes = {}
+    for name, text in files.items():
+        content = None if text is None else text.encode(errors="replace")
+        if _local.read(os.path.join(directory, name)) != content:
+            changes[name] = content
+    return changes
 
 
 def write(directory: str, files: Mapping[str, bytes | None]) -> str:
-    """Returns the directory of the copies; empty if no file was replaced."""
-    former = {name: content for name in files if (content := _local.read(os.path.join(directory, name))) is not None}
+    """Write or remove the files. Return the directory with copies of the old ones, or an empty string without any."""
+    old_files = {}
+    for name in files:
+        content = _local.read(os.path.join(directory, name))
+        if content is not None:
+            old_files[name] = content
+
     copies = ""
-    if former:
-        _local.make_private_directory(os.path.join(directory, COPIES))
-        copies = tempfile.mkdtemp(prefix=time.strftime("%Y%m%dT%H%M%SZ-", time.gmtime()), dir=os.path.join(directory, COPIES))
-        _put(copies, former)
-    _put(directory, files)
+    if old_files:
+        parent = os.path.join(directory, COPIES_DIRECTORY)
+        _local.make_private_directory(parent)
+        timestamp = time.strftime("%Y%m%dT%H%M%SZ-", time.gmtime())
+        copies = tempfile.mkdtemp(prefix=timestamp, dir=parent)
+        _write_files(copies, old_files)
+    _write_files(directory, files)
     return copies
 
 
-def _put(directory: str, files: Mapping[str, bytes | None]) -> None:
+def _write_files(directory: str, files: Mapping[str, bytes | None]) -> None:
     for name, content in files.items():
         path = os.path.join(directory, name)
         if content is None:

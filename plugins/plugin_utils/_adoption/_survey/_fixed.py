@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the settings that cannot change before adopt_finish, because running pods or the way back need them."""
+"""Private to quorate.kubernetes: the settings that cannot change before adopt_finish.
+
+Running pods or the rollback depend on them. Each is written as a variable, followed by the keys that lead to it.
+"""
 
 from __future__ import annotations
 
@@ -12,53 +15,63 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption impor
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
     _containerd,
-    _given,
+    _user_inventory,
     _values,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import scalar
 
-KINDS = ("etcd", "etcd_events", "master", "node", "worker")
-OF_NODES = (
+HOST_KINDS = ("etcd", "etcd_events", "master", "node", "worker")
+_RUNC_OPTIONS = ("plugins", _containerd.RUNTIME_PLUGIN, "containerd", "runtimes", "runc", "options")
+NODE_SETTINGS = (
     ("cluster_kube_proxy",),
     ("container_runtime_name",),
     ("container_runtime_config", "root"),
     ("container_runtime_config", "state"),
-    ("container_runtime_config", "plugins", _containerd.IMAGES, "snapshotter"),
-    ("container_runtime_config", "plugins", _containerd.RUNTIME, "containerd", "runtimes", "runc", "options", "SystemdCgroup"),
-    *(
-        ("workers_kubelet_config", key)
-        for key in ("cgroupDriver", "cgroupRoot", "cpuManagerPolicy", "memoryManagerPolicy", "staticPodPath")
-    ),
-    *(("workers_kubelet_flags", key) for key in ("root-dir", "cpu-manager-policy", "memory-manager-policy")),
+    ("container_runtime_config", "plugins", _containerd.IMAGES_PLUGIN, "snapshotter"),
+    ("container_runtime_config", *_RUNC_OPTIONS, "SystemdCgroup"),
+    ("workers_kubelet_config", "cgroupDriver"),
+    ("workers_kubelet_config", "cgroupRoot"),
+    ("workers_kubelet_config", "cpuManagerPolicy"),
+    ("workers_kubelet_config", "memoryManagerPolicy"),
+    ("workers_kubelet_config", "staticPodPath"),
+    ("workers_kubelet_flags", "root-dir"),
+    ("workers_kubelet_flags", "cpu-manager-policy"),
+    ("workers_kubelet_flags", "memory-manager-policy"),
     ("workers_kube_proxy_mode",),
     ("workers_kube_proxy_config", "mode"),
     ("flannel_mode",),
-    *(("flannel_backend", key) for key in ("Type", "VNI", "Port")),
+    ("flannel_backend", "Type"),
+    ("flannel_backend", "VNI"),
+    ("flannel_backend", "Port"),
 )
-OF_MASTERS = (
+MASTER_SETTINGS = (
     ("addons_coredns_port",),
     ("etcd_data_directory",),
     ("etcd_log_directory",),
-    *(("etcd_flags", key) for key in ("name", "data-dir", "wal-dir")),
+    ("etcd_flags", "name"),
+    ("etcd_flags", "data-dir"),
+    ("etcd_flags", "wal-dir"),
     ("masters_encryption",),
     ("masters_encrypted_resources",),
-    *(
-        ("masters_api_server_flags", key)
-        for key in ("service-account-issuer", "api-audiences", "etcd-servers-overrides", _survey_model.ENCRYPTION)
-    ),
+    ("masters_api_server_flags", "service-account-issuer"),
+    ("masters_api_server_flags", "api-audiences"),
+    ("masters_api_server_flags", "etcd-servers-overrides"),
+    ("masters_api_server_flags", _survey_model.ENCRYPTION),
 )
 
 
-def settings(*, host: str, topology: Topology, variables: Mapping[str, Any]) -> dict[str, str]:
-    """The fixed settings of a host, by their names in messages. Hosts store the result, so the names must stay."""
-    own = topology["hosts"][host]
-    found = {
+def collect_settings(*, host: str, topology: Topology, variables: Mapping[str, Any]) -> dict[str, str]:
+    """Return the fixed settings of a host by their names in messages. Hosts store these names, so they must stay."""
+    host_topology = topology["hosts"][host]
+    settings = {
         **topology["fixed_settings"],
-        **{f"the version of {package}": topology["versions"][package] for package in ("kubernetes", "etcd", "containerd")},
-        "the role of the host": [kind for kind in KINDS if kind in own["kinds"]],
-        "node_address": own["address"],
-        "node_address_ipv6": own["address_ipv6"],
+        "the version of kubernetes": topology["versions"]["kubernetes"],
+        "the version of etcd": topology["versions"]["etcd"],
+        "the version of containerd": topology["versions"]["containerd"],
+        "the role of the host": [kind for kind in HOST_KINDS if kind in host_topology["kinds"]],
+        "node_address": host_topology["address"],
+        "node_address_ipv6": host_topology["address_ipv6"],
         "cluster_api_port": topology["api"]["port"],
         "cluster_api_virtual_address": topology["api"]["virtual_address"],
         "cluster_network": topology["network"]["plugin"],
@@ -66,24 +79,37 @@ def settings(*, host: str, topology: Topology, variables: Mapping[str, Any]) -> 
         "cluster_pools": sorted(topology["pools"]),
         "flannel_store": topology["flannel_store"],
     }
-    for name, *path in (*OF_NODES, *(OF_MASTERS if "master" in own["kinds"] else ())):
-        found[f"{path[-1]} in {name}" if path else name] = _values.at(_given.value(variables, name), *path)
-    return {name: "" if value is None else scalar(value) for name, value in found.items()}
+    paths: list[tuple[str, ...]] = list(NODE_SETTINGS)
+    if "master" in host_topology["kinds"]:
+        paths += MASTER_SETTINGS
+    for variable, *keys in paths:
+        name = f"{keys[-1]} in {variable}" if keys else variable
+        value = _user_inventory.read_variable(variables, variable)
+        settings[name] = _values.get_nested(value, *keys)
+    return {name: "" if value is None else scalar(value) for name, value in settings.items()}
 
 
-def differences(fixed: Mapping[str, Any], *, host: str, topology: Topology, variables: Mapping[str, Any]) -> list[str]:
-    """One sentence for each fixed setting that the inventory changes. C(fixed) comes from the host, so it may be anything."""
+def find_differences(
+    recorded: Mapping[str, Any], *, host: str, topology: Topology, variables: Mapping[str, Any]
+) -> list[str]:
+    """Return a sentence for each fixed setting that the inventory changes.
+
+    C(recorded) comes from the host, so it may be anything.
+    """
     if host not in topology["hosts"]:
         return [f"{host} is missing in the inventory, but no host can leave before adopt_finish."]
-    now = settings(host=host, topology=topology, variables=variables)
-    if not all(isinstance(_values.at(fixed, name), str) for name in now):
-        return [f"The record of the adoption on {host} is damaged: it lacks settings of the cluster."]
-    return [
-        f"On {host}, {name} is {_shown(value)} in the inventory, but has to be {_shown(fixed[name])} until adopt_finish."
-        for name, value in now.items()
-        if value != fixed[name]
-    ]
+    differences = []
+    for name, value in collect_settings(host=host, topology=topology, variables=variables).items():
+        recorded_value = _values.get_nested(recorded, name)
+        if not isinstance(recorded_value, str):
+            return [f"The record of the adoption on {host} is damaged: it lacks settings of the cluster."]
+        if value != recorded_value:
+            differences.append(
+                f"On {host}, {name} is {_format_value(value)} in the inventory, "
+                f"but has to be {_format_value(recorded_value)} until adopt_finish."
+            )
+    return differences
 
 
-def _shown(value: str) -> str:
+def _format_value(value: str) -> str:
     return show(value) if value else "unset"

@@ -16,103 +16,134 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._surv
     MANIFESTS,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line, show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
-    _values,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
-    Differ,
-    Finding,
-    Host,
+    Difference,
+    KubeadmHost,
     Proposal,
-    Refuse,
+    Refusal,
+    SurveyFinding,
 )
 
-TRACES = {
-    "collection": Refuse(
+INSTALLER_REFUSALS = {
+    "collection": Refusal(
         "The host is adopted already, or the collection has built it",
         "Use the inventory of its cluster. If an adoption is unfinished, run adopt, adopt_finish or adopt_rollback",
     ),
-    "kubespray": Refuse(
-        "Kubespray has built the host. Its units have the names of ours, and its certificates, etcd and DNS are not those of kubeadm",
+    "kubespray": Refusal(
+        "Kubespray has built the host. "
+        "Its units have the names of ours, and its certificates, etcd and DNS are not those of kubeadm",
         "Build a new cluster, and move the workloads",
     ),
 }
+"""The refusal for each installer other than kubeadm whose traces a host may have."""
 
 
-def obstacles(answer: Mapping[str, Any]) -> Iterator[Finding]:
-    """What keeps the survey from describing the cluster of a host."""
+def check_answer(answer: Mapping[str, Any]) -> Iterator[SurveyFinding]:
+    """Find what keeps the survey from describing the cluster of a host."""
     if "error" in answer:
-        yield Refuse(f"The host was not read: {one_line(answer['error']).rstrip('.')}", "Correct that. If it is no node, leave it out")
+        error = one_line(answer["error"]).rstrip(".")
+        yield Refusal(f"The host was not read: {error}", "Correct that. If it is no node, leave it out")
     elif answer["traces"]:
-        yield TRACES[answer["traces"][0]]
+        yield INSTALLER_REFUSALS[answer["traces"][0]]
     elif "kubelet" not in answer:
-        yield Differ("No kubelet runs on the host, so the inventory leaves it out.")
+        yield Difference("No kubelet runs on the host, so the inventory leaves it out.")
     elif answer["pods"]:
-        yield from _master_obstacles(answer)
+        yield from _check_master(answer)
 
 
-def _master_obstacles(answer: Mapping[str, Any]) -> Iterator[Finding]:
+def _check_master(answer: Mapping[str, Any]) -> Iterator[SurveyFinding]:
     pods = answer["pods"]
     if (ETCD in pods) != (API_SERVER in pods):
-        yield Refuse(
-            "etcd is external: its static pod and that of the API server are not on the same host", "Only stacked etcd can be adopted"
+        yield Refusal(
+            "etcd is external: its static pod and that of the API server are not on the same host",
+            "Only stacked etcd can be adopted",
         )
         return
     for name in _survey_model.STATIC_PODS:
-        if not _values.at(pods, name, "runs"):
-            yield Refuse(
-                f"{name} does not run with the flags of {MANIFESTS}/{name}.yaml", "Repair the static pod, or wait until it has started"
+        if not _values.get_nested(pods, name, "runs"):
+            yield Refusal(
+                f"{name} does not run with the flags of {MANIFESTS}/{name}.yaml",
+                "Repair the static pod, or wait until it has started",
             )
     for part, title in (("api", "The API server"), ("etcd", "etcd")):
-        if error := _values.at(answer, part, "error"):
-            yield Refuse(
+        if error := _values.get_nested(answer, part, "error"):
+            yield Refusal(
                 f"{title} did not answer: {one_line(error).rstrip('.')}",
                 "Repair it. kubeadm certs check-expiration shows expired certificates",
             )
 
 
-def match(answers: Mapping[str, Mapping[str, Any]], proposal: Proposal) -> list[Host]:
-    """The hosts that are Nodes. The proposal gets the reasons why others are not."""
+def match_nodes(answers: Mapping[str, Mapping[str, Any]], proposal: Proposal) -> list[KubeadmHost]:
+    """Return the hosts that are Nodes. Add a refusal to the proposal for each host or Node that has no match."""
     masters = [answer for answer in answers.values() if answer.get("pods")]
     if not masters:
-        proposal.note(Refuse("No host of this run is a master of a kubeadm cluster", "Name all nodes of the cluster in the inventory"))
+        proposal.add_note(
+            Refusal(
+                "No host of this run is a master of a kubeadm cluster", "Name all nodes of the cluster in the inventory"
+            )
+        )
         return []
-    nodes, found = masters[0]["api"]["nodes"], dict[str, Host]()
-    for given, answer in answers.items():
+
+    nodes = masters[0]["api"]["nodes"]
+    hosts_by_node: dict[str, KubeadmHost] = {}
+    for original_name, answer in answers.items():
         if "kubelet" not in answer:
             continue
-        name = answer["kubelet"]["flags"].get("hostname-override", [answer["system"]["hostname"]])[-1].lower()
-        if name not in nodes or answer["public"]["ca.crt"] != masters[0]["public"]["ca.crt"]:
-            proposal.note(
-                Refuse("The host has no Node in the cluster of the first master, or another CA", "Survey one cluster at a time"), given
+        node_name = _get_node_name(answer)
+        if node_name not in nodes or answer["public"]["ca.crt"] != masters[0]["public"]["ca.crt"]:
+            refusal = Refusal(
+                "The host has no Node in the cluster of the first master, or another CA", "Survey one cluster at a time"
             )
-        elif name in found:
-            proposal.note(Refuse(f"Several hosts are the Node {show(name)}", "Name each machine once"), found[name].given, given)
+            proposal.add_note(refusal, original_name)
+        elif node_name in hosts_by_node:
+            refusal = Refusal(f"Several hosts are the Node {show(node_name)}", "Name each machine once")
+            proposal.add_note(refusal, hosts_by_node[node_name].original_name, original_name)
         else:
-            # A member of etcd is named after its host in the inventory.
-            member = _values.at(answer, "pods", ETCD, "flags", "name") or [given]
-            found[name] = Host(given if _names.node_name(given) == name and member == [given] else name, given, answer, nodes[name])
-    for name, node in nodes.items():
-        if refusal := _node_refusal(name, node, found.get(name)):
-            proposal.note(refusal, name)
-    return sorted(found.values(), key=lambda host: host.name)
+            name = _choose_host_name(original_name, node_name, answer)
+            hosts_by_node[node_name] = KubeadmHost(name, original_name, answer, nodes[node_name])
+
+    for node_name, node in nodes.items():
+        node_refusal = _check_node(node_name, node, hosts_by_node.get(node_name))
+        if node_refusal:
+            proposal.add_note(node_refusal, node_name)
+    return sorted(hosts_by_node.values(), key=lambda host: host.name)
 
 
-def _node_refusal(name: str, node: Mapping[str, Any], host: Host | None) -> Refuse | None:
+def _get_node_name(answer: Mapping[str, Any]) -> str:
+    names = answer["kubelet"]["flags"].get("hostname-override", [answer["system"]["hostname"]])
+    return names[-1].lower()
+
+
+def _choose_host_name(original_name: str, node_name: str, answer: Mapping[str, Any]) -> str:
+    """Keep the user's name for a host if the collection derives the same Node and etcd member from it."""
+    member_names = _values.get_nested(answer, "pods", ETCD, "flags", "name")
+    fits_member = not member_names or member_names == [original_name]
+    if fits_member and _names.node_name(original_name) == node_name:
+        return original_name
+    return node_name
+
+
+def _check_node(name: str, node: Mapping[str, Any], host: KubeadmHost | None) -> Refusal | None:
     if "cluster.x-k8s.io/machine" in node["marks"]:
-        return Refuse("Cluster API manages the Node, and would replace its machine", "Build a new cluster, and move the workloads")
+        return Refusal(
+            "Cluster API manages the Node, and would replace its machine", "Build a new cluster, and move the workloads"
+        )
     if node["system"] != "linux":
-        return Refuse("The Node does not run Linux", "Remove it from the cluster")
+        return Refusal("The Node does not run Linux", "Remove it from the cluster")
     if host is None:
-        return Refuse(
-            "No host of this run has the kubelet of the Node", "Add its host to the inventory and start its kubelet, or delete the Node"
+        return Refusal(
+            "No host of this run has the kubelet of the Node",
+            "Add its host to the inventory and start its kubelet, or delete the Node",
         )
     if _names.host_name_problem(host.name) or _names.node_name(name) != name:
-        return Refuse(
-            "The collection would give the Node another name", f"Join it again with a DNS name of at most {_names.NAME_LENGTH} characters"
+        return Refusal(
+            "The collection would give the Node another name",
+            f"Join it again with a DNS name of at most {_names.NAME_LENGTH} characters",
         )
     if not node["addresses"] or host.address not in host.answer["system"]["addresses"]:
-        return Refuse(
-            "The first InternalIP of the Node is no IPv4 address of its host", "Set --node-ip of kubelet. IPv4 has to be the first family"
+        return Refusal(
+            "The first InternalIP of the Node is no IPv4 address of its host",
+            "Set --node-ip of kubelet. IPv4 has to be the first family",
         )
     return None

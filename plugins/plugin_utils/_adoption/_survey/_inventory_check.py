@@ -9,13 +9,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
-    _inventory_files,
-    _values,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
-    Cluster,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _inventory_files, _values
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import KubeadmCluster
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _flag_checks,
     _scale,
@@ -27,25 +22,30 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._mod
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _value_checks
 
 
-def inventory(cluster: Cluster, variables: Mapping[str, Mapping[str, Any]]) -> tuple[Inventory, list[Problem]]:
+def build_inventory(
+    cluster: KubeadmCluster, variables: Mapping[str, Mapping[str, Any]]
+) -> tuple[Inventory, list[Problem]]:
+    """Return the inventory that a run would read from the proposed variables, and the problems that it would find."""
     known = _expressions.known()
-    checked = _variables.check({host: _inventory_files.with_given(cluster, own) for host, own in variables.items()}, known=known)
+    hostvars = {host: _inventory_files.add_user_choices(cluster, values) for host, values in variables.items()}
+    checked = _variables.check(hostvars, known=known)
     defaults = {name: known.default(name) for name in known.specs}
-    of_cluster = {name: value for name, value in defaults.items() if name.startswith("cluster_")}
-    found = Inventory(
+    cluster_defaults = {name: value for name, value in defaults.items() if name.startswith("cluster_")}
+    inventory = Inventory(
         groups=cluster.groups,
         variables=checked.values,
         connections={},
-        defaults=of_cluster,
-        host_defaults=_values.without(defaults, *of_cluster),
+        defaults=cluster_defaults,
+        host_defaults=_values.without_keys(defaults, *cluster_defaults),
         dns_port=_scale.DNS_PORT,
     )
-    of_values = _value_checks.problems(
+    value_problems = _value_checks.problems(
         _value_checks.Settings(values=checked.values, given=checked.values, known=known),
-        pods=found.setting("cluster_pod_network"),
-        versions=_version_checks.valid_versions(found),
+        pods=inventory.setting("cluster_pod_network"),
+        versions=_version_checks.valid_versions(inventory),
         installs=False,
         has_template=lambda _name: True,
         tasks_problem=lambda _path: "",
     )
-    return found, [*checked.problems, *_topology.problems(found), *_flag_checks.problems(found), *of_values]
+    problems = [*checked.problems, *_topology.problems(inventory), *_flag_checks.problems(inventory), *value_problems]
+    return inventory, problems

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the files of the proposed inventory."""
+"""Private to quorate.kubernetes: renders the files of the proposed inventory."""
 
 from __future__ import annotations
 
@@ -12,18 +12,17 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
-    _dns,
-    _values,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
-    Cluster,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _dns, _values
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import KubeadmCluster
 
-HOSTS, COMMON, COREFILE = "hosts.yml", "group_vars/all/cluster.yml", "templates/Corefile.j2"
-ADDRESSES = ("node_address", "node_address_ipv6")
-OF_ONE_NODE = ("node_labels", "node_taints", "node_zone", "node_region")
-SECTIONS = {
+HostVariables = Mapping[str, Mapping[str, Any]]
+
+HOSTS_FILE = "hosts.yml"
+GROUP_VARS_FILE = "group_vars/all/cluster.yml"
+COREFILE = "templates/Corefile.j2"
+ADDRESS_VARIABLES = ("node_address", "node_address_ipv6")
+PER_NODE_VARIABLES = ("node_labels", "node_taints", "node_zone", "node_region")
+SECTION_TITLES = {
     "cluster": "The cluster. Versions and networks cannot change before adopt_finish.",
     "etcd": "etcd",
     "masters": "The control plane",
@@ -41,9 +40,15 @@ COMMENTS = {
     "cluster_api_names": "Further names in the certificates of the API servers.",
     "cluster_network": "With none, the collection leaves the pod network alone.",
     "container_runtime_config": "What differs from the defaults of containerd.",
-    "masters_api_server_flags": "To harden, remove enable-admission-plugins and service-account-extend-token-expiration after adopt_finish.",
-    "masters_authentication_config": "With conditions: null, anonymous requests reach every path that RBAC allows them.",
-    "masters_encryption": "It cannot change before adopt_finish: the API servers of kubeadm must be able to read all Secrets.",
+    "masters_api_server_flags": (
+        "To harden, remove enable-admission-plugins and service-account-extend-token-expiration after adopt_finish."
+    ),
+    "masters_authentication_config": (
+        "With conditions: null, anonymous requests reach every path that RBAC allows them."
+    ),
+    "masters_encryption": (
+        "It cannot change before adopt_finish: the API servers of kubeadm must be able to read all Secrets."
+    ),
     "masters_pod_security_level": "New clusters have baseline, which may refuse pods that run today.",
     "node_modules": "Only those that the host can load.",
     "workers_kubelet_config": "To harden, remove podPidsLimit: -1 and seccompDefault: false after adopt_finish.",
@@ -51,78 +56,118 @@ COMMENTS = {
 
 
 class _Dumper(yaml.SafeDumper):
-    """Indents lists, and writes no aliases."""
+    """Indents lists, and writes no aliases. PyYAML dictates the unused arguments."""
 
-    def increase_indent(self, flow: bool = False, indentless: bool = False) -> None:  # noqa: ARG002 - the signature of PyYAML
+    def increase_indent(self, flow: bool = False, indentless: bool = False) -> None:  # noqa: ARG002
         super().increase_indent(flow, indentless=False)
 
     def ignore_aliases(self, data: Any) -> bool:  # noqa: ARG002
         return True
 
 
-def of_host(name: str) -> str:
+def get_host_vars_path(name: str) -> str:
     return f"host_vars/{name}/cluster.yml"
 
 
-def with_given(cluster: Cluster, variables: Mapping[str, Any]) -> dict[str, Any]:
-    """The proposed variables of a host, and those that the inventory of this run adds."""
-    versions = {**cluster.given.get("cluster_versions", {}), **variables.get("cluster_versions", {})}
-    return {**variables, **_values.without(cluster.given, *variables), "cluster_versions": versions}
+def add_user_choices(cluster: KubeadmCluster, variables: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the proposed variables of a host, and the user's choices for what the cluster does not show."""
+    combined = dict(variables)
+    for name, value in cluster.user_choices.items():
+        combined.setdefault(name, value)
+    chosen_versions = cluster.user_choices.get("cluster_versions", {})
+    combined["cluster_versions"] = {**chosen_versions, **variables.get("cluster_versions", {})}
+    return combined
 
 
-def files(cluster: Cluster, variables: Mapping[str, Mapping[str, Any]], connections: Mapping[str, Mapping[str, Any]]) -> dict[str, str]:
-    """The text of each file, by its relative path. C(connections) has the connection variables of each host, by its given name."""
-    own = {host: _values.without(with_given(cluster, values), *ADDRESSES) for host, values in variables.items()}
-    common = _common(own, masters=cluster.groups["masters"])
-    found = {HOSTS: _hosts_file(cluster, variables, connections)}
+def render_files(cluster: KubeadmCluster, variables: HostVariables, connections: HostVariables) -> dict[str, str]:
+    """Return the text of each file by its relative path.
+
+    Args:
+        cluster: the surveyed cluster.
+        variables: the proposed variables of each host, by its proposed name.
+        connections: the connection variables of each host, by its original name.
+    """
+    hostvars = {}
+    for host, proposed in variables.items():
+        hostvars[host] = _values.without_keys(add_user_choices(cluster, proposed), *ADDRESS_VARIABLES)
+    common = _find_common_variables(hostvars, masters=cluster.groups["masters"])
+
+    files = {HOSTS_FILE: _render_hosts_file(cluster, variables, connections)}
     if common.get("addons_coredns"):
-        common[_dns.VARIABLE] = f"{{{{ inventory_dir }}}}/{COREFILE}"
-        found[COREFILE] = _dns.corefile(cluster)
-    found[COMMON] = _variables_file(
+        common[_dns.COREFILE_VARIABLE] = "{{ inventory_dir }}/" + COREFILE
+        files[COREFILE] = _dns.get_corefile(cluster)
+    files[GROUP_VARS_FILE] = _render_variables_file(
         common, "Written by adopt_survey. These settings keep the behaviour of the kubeadm cluster. See report.md."
     )
-    for host, values in own.items():
-        if differing := {name: value for name, value in values.items() if name not in common or common[name] != value}:
-            found[of_host(host)] = _variables_file(
-                differing, f"Written by adopt_survey. Each variable replaces that of {COMMON} as a whole."
+    for host, values in hostvars.items():
+        overrides = {name: value for name, value in values.items() if name not in common or common[name] != value}
+        if overrides:
+            files[get_host_vars_path(host)] = _render_variables_file(
+                overrides, f"Written by adopt_survey. Each variable replaces that of {GROUP_VARS_FILE} as a whole."
             )
-    return found
+    return files
 
 
-def _common(variables: Mapping[str, Mapping[str, Any]], *, masters: Sequence[str]) -> dict[str, Any]:
-    """The most frequent value of each variable that all its hosts have."""
-    found = {}
-    for name in _values.without(variables[masters[0]], *OF_ONE_NODE):
+def _find_common_variables(variables: HostVariables, *, masters: Sequence[str]) -> dict[str, Any]:
+    """Return the most frequent value of each variable that is set on all hosts to which it applies."""
+    common = {}
+    for name in _values.without_keys(variables[masters[0]], *PER_NODE_VARIABLES):
         hosts = masters if name.startswith(("masters_", "etcd_")) else list(variables)
         if all(name in variables[host] for host in hosts):
-            found[name] = json.loads(collections.Counter(json.dumps(variables[host][name]) for host in hosts).most_common(1)[0][0])
-    return found
+            # Values are counted as JSON, because lists and mappings are not hashable.
+            counts = collections.Counter(json.dumps(variables[host][name]) for host in hosts)
+            most_frequent, _count = counts.most_common(1)[0]
+            common[name] = json.loads(most_frequent)
+    return common
 
 
-def _hosts_file(cluster: Cluster, variables: Mapping[str, Mapping[str, Any]], connections: Mapping[str, Mapping[str, Any]]) -> str:
-    first, *others = (connections[host.given] for host in cluster.hosts)
-    shared = {name: value for name, value in first.items() if name != "ansible_host" and all(one.get(name) == value for one in others)}
-    entries = {
-        host.name: {
-            **({"ansible_host": host.given} if host.name != host.given else {}),
-            **_values.without(connections[host.given], *shared),
-            **{name: value for name, value in variables[host.name].items() if name in ADDRESSES},
-        }
-        for host in cluster.hosts
-    }
-    groups = {group: {"hosts": {name: entries.pop(name, {}) for name in names}} for group, names in cluster.groups.items() if names}
-    head = "Written by adopt_survey. The masters are the members of etcd. A master without the control-plane taint is a worker too."
-    return f"---\n# {head}\n" + _yaml({**({"all": {"vars": shared}} if shared else {}), **groups})
+def _find_shared_connection(cluster: KubeadmCluster, connections: HostVariables) -> dict[str, Any]:
+    first, *others = [connections[host.original_name] for host in cluster.hosts]
+    shared = {}
+    for name, value in first.items():
+        is_same_everywhere = all(other.get(name) == value for other in others)
+        if name != "ansible_host" and is_same_everywhere:
+            shared[name] = value
+    return shared
 
 
-def _variables_file(variables: Mapping[str, Any], head: str) -> str:
-    parts = [f"---\n# {head}\n"]
-    for prefix, title in SECTIONS.items():
-        if names := [name for name in variables if name.startswith(f"{prefix}_")]:
+def _render_hosts_file(cluster: KubeadmCluster, variables: HostVariables, connections: HostVariables) -> str:
+    shared = _find_shared_connection(cluster, connections)
+    entries = {}
+    for host in cluster.hosts:
+        entry = {}
+        if host.name != host.original_name:
+            entry["ansible_host"] = host.original_name
+        entry.update(_values.without_keys(connections[host.original_name], *shared))
+        addresses = {name: value for name, value in variables[host.name].items() if name in ADDRESS_VARIABLES}
+        entries[host.name] = {**entry, **addresses}
+
+    groups = {}
+    if shared:
+        groups["all"] = {"vars": shared}
+    for group, names in cluster.groups.items():
+        if names:
+            # A host that is in both groups has its variables only in the first.
+            groups[group] = {"hosts": {name: entries.pop(name, {}) for name in names}}
+    header = (
+        "Written by adopt_survey. The masters are the members of etcd. "
+        "A master without the control-plane taint is a worker too."
+    )
+    return f"---\n# {header}\n" + _dump_yaml(groups)
+
+
+def _render_variables_file(variables: Mapping[str, Any], header: str) -> str:
+    parts = [f"---\n# {header}\n"]
+    for prefix, title in SECTION_TITLES.items():
+        names = [name for name in variables if name.startswith(f"{prefix}_")]
+        if names:
             parts.append(f"\n# --- {title}\n")
-            parts += [(f"# {COMMENTS[name]}\n" if name in COMMENTS else "") + _yaml({name: variables[name]}) for name in names]
+        for name in names:
+            if name in COMMENTS:
+                parts.append(f"# {COMMENTS[name]}\n")
+            parts.append(_dump_yaml({name: variables[name]}))
     return "".join(parts)
 
 
-def _yaml(value: Mapping[str, Any]) -> str:
+def _dump_yaml(value: Mapping[str, Any]) -> str:
     return yaml.dump(value, Dumper=_Dumper, sort_keys=False, width=140)

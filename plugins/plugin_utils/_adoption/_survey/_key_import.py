@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: imports the keys of a kubeadm cluster into pki_directory.
 
-The next run would create whatever a partial import lacks. So the directory is filled under another name, and then renamed.
+The next run would create whatever a partial import lacks. So the directory is filled under another name, and then
+renamed.
 """
 
 from __future__ import annotations
@@ -16,27 +17,20 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import (
-    API_SERVER,
-)
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import API_SERVER
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
-    _answer,
-    _keys,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _answer, _keys
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
-    _scale,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _scale
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
-STAGING = ".importing"
+STAGING_SUFFIX = ".importing"
 
 
 @dataclasses.dataclass(frozen=True, repr=False)
-class Keys:
+class ClusterKeys:
     """The certificates and the private keys by their names in pki_directory, and the encryption keys."""
 
     certificates: Mapping[str, str]
@@ -44,78 +38,115 @@ class Keys:
     encryption: Sequence[Mapping[str, str]]
 
 
-def verified(files: Mapping[str, str], answer: Mapping[str, Any]) -> Keys:
-    """The keys in the files of a master. They must fit its answer to the survey, on which all masters have agreed."""
-    certificates, private = {}, {_authority.SIGNING_KEY: _x509.read_private_key(files[_survey_model.TOKEN_KEY].encode())}
-    public = _x509.public_pem(private[_authority.SIGNING_KEY].public_key())
-    fits = {_survey_model.TOKEN_KEY: public.split() == answer["public"][_survey_model.TOKEN_PUBLIC_KEY].split()}
-    for authority, name in _survey_model.AUTHORITIES.items():
-        bundle, key = _x509.read_bundle(answer["public"][f"{name}.crt"]), _x509.read_private_key(files[f"{name}.key"].encode())
-        certificates[f"{authority}/{_authority.CERTIFICATE}"], private[f"{authority}/{_authority.KEY}"] = _x509.bundle_pem(bundle), key
-        fits[f"{name}.key"] = _x509.public_digest(key.public_key()) == _x509.public_digest(bundle[0].public_key())
-    encryption = _keys.secretbox_keys(_answer.document(files[_survey_model.ENCRYPTION], "The EncryptionConfiguration"))
-    surveyed = _keys.secretbox_keys(answer["pods"][API_SERVER]["files"].get(_survey_model.ENCRYPTION))
-    fits["the encryption keys"] = [{"name": one["name"], "digest": _answer.key_digest(one["secret"])} for one in encryption] == surveyed
-    if wrong := [name for name, holds in fits.items() if not holds]:
+def load_keys(files: Mapping[str, str], answer: Mapping[str, Any]) -> ClusterKeys:
+    """Parse the key files of a master. They must match its answer to the survey, on which all masters have agreed."""
+    mismatches = []
+    signing_key = _x509.read_private_key(files[_survey_model.TOKEN_KEY].encode())
+    public_key = _x509.public_pem(signing_key.public_key())
+    if public_key.split() != answer["public"][_survey_model.TOKEN_PUBLIC_KEY].split():
+        mismatches.append(_survey_model.TOKEN_KEY)
+
+    certificates = {}
+    private_keys = {_authority.SIGNING_KEY: signing_key}
+    for ca, kubeadm_name in _survey_model.AUTHORITIES.items():
+        bundle = _x509.read_bundle(answer["public"][f"{kubeadm_name}.crt"])
+        ca_key = _x509.read_private_key(files[f"{kubeadm_name}.key"].encode())
+        certificates[f"{ca}/{_authority.CERTIFICATE}"] = _x509.bundle_pem(bundle)
+        private_keys[f"{ca}/{_authority.KEY}"] = ca_key
+        if _x509.public_digest(ca_key.public_key()) != _x509.public_digest(bundle[0].public_key()):
+            mismatches.append(f"{kubeadm_name}.key")
+
+    config = _answer.parse_document(files[_survey_model.ENCRYPTION], "The EncryptionConfiguration")
+    encryption_keys = _keys.get_secretbox_keys(config)
+    surveyed_digests = _keys.get_secretbox_keys(answer["pods"][API_SERVER]["files"].get(_survey_model.ENCRYPTION))
+    digests = [{"name": key["name"], "digest": _answer.hash_encryption_key(key["secret"])} for key in encryption_keys]
+    if digests != surveyed_digests:
+        mismatches.append("the encryption keys")
+
+    if mismatches:
         raise _authority.AuthorityError(
-            f"The master has keys that the cluster does not use: {', '.join(wrong)}. Nothing was imported. Copy them from another master."
+            f"The master has keys that the cluster does not use: {', '.join(mismatches)}. "
+            "Nothing was imported. Copy them from another master."
         )
-    return Keys(certificates, private, encryption)
+    return ClusterKeys(certificates, private_keys, encryption_keys)
 
 
-def is_imported(store: _authority.AuthorityStore, keys: Keys) -> bool:
-    """False if the directory is missing or empty. Raises if it has anything but these keys."""
-    if not (os.path.exists(store.directory) and os.listdir(store.directory)):
+def is_imported(store: _authority.AuthorityStore, keys: ClusterKeys) -> bool:
+    """Tell whether the store has these keys. Raise C(AuthorityError) if it lacks one of them but is not empty."""
+    if not os.path.exists(store.directory) or not os.listdir(store.directory):
         return False
-    other = [name for name, text in keys.certificates.items() if _x509.bundle_pem(store.certificates(name)) != text]
+    mismatches = []
+    for name, pem in keys.certificates.items():
+        if _x509.bundle_pem(store.certificates(name)) != pem:
+            mismatches.append(name)
     for name, key in keys.private.items():
         stored = store.read_key(name)
         if stored is None or _x509.public_digest(stored.public_key()) != _x509.public_digest(key.public_key()):
-            other.append(name)
-    if store.read(_authority.ENCRYPTION_KEYS) is None or (keys.encryption and store.encryption_keys() != keys.encryption):
-        other.append(_authority.ENCRYPTION_KEYS)
-    if other:
+            mismatches.append(name)
+    lacks_encryption_keys = store.read(_authority.ENCRYPTION_KEYS) is None
+    if lacks_encryption_keys or (keys.encryption and store.encryption_keys() != keys.encryption):
+        mismatches.append(_authority.ENCRYPTION_KEYS)
+    if mismatches:
         raise _authority.AuthorityError(
-            f"{store.directory} is not empty, and its {other[0]} is missing or not that of this cluster. Nothing was changed. "
+            f"{store.directory} is not empty, and its {mismatches[0]} is missing or not that of this cluster. "
+            "Nothing was changed. "
             "The directory may belong to another cluster: move it away, or choose another pki_directory."
         )
     return True
 
 
-def scale(topology: Topology) -> _scale.Scale:
-    """Of the defaults of new clusters, an adopted one gets those that its workloads cannot notice."""
-    size, without_pools = topology["scale"]["size"], topology["scale"]["without_pools"]
-    return _scale.Scale(size, without_pools, snapshots=True, local_etcd=True, pool_checks=True, dns_port=_scale.DNS_PORT)
-
-
-def write(directory: str, keys: Keys, *, passphrase: str, record: _scale.Scale) -> None:
-    target, default = os.path.realpath(directory), _expressions.known().default
-    store = _authority.AuthorityStore(target + STAGING, passphrase)
-    maker = _authority_apply.AuthorityMaker(
-        store, _authority_apply.Settings(passphrase, default("pki_authority_days"), default("pki_key_type"))
+def build_scale_record(topology: Topology) -> _scale.Scale:
+    """Give an adopted cluster those defaults of new clusters that its workloads cannot notice."""
+    scale = topology["scale"]
+    return _scale.Scale(
+        scale["size"],
+        scale["without_pools"],
+        snapshots=True,
+        local_etcd=True,
+        pool_checks=True,
+        dns_port=_scale.DNS_PORT,
     )
-    # A killed run has left it. The masters still have all its keys.
-    shutil.rmtree(store.directory, ignore_errors=True)
+
+
+def write(directory: str, keys: ClusterKeys, *, passphrase: str, record: _scale.Scale) -> None:
+    """Create a complete pki_directory with these keys, or leave it as it is."""
+    target = os.path.realpath(directory)
+    staging = _authority.AuthorityStore(target + STAGING_SUFFIX, passphrase)
+    # A killed run may have left the directory. The masters still have all its keys.
+    shutil.rmtree(staging.directory, ignore_errors=True)
     try:
-        _local.make_private_directory(store.directory)
-        for name in (*keys.private, _authority.ENCRYPTION_KEYS):
-            _local.make_private_directory(os.path.dirname(store.path(name)))
-        for name, text in keys.certificates.items():
-            maker.write(name, text.encode())
-        for name, key in keys.private.items():
-            maker.write(name, _x509.private_pem(key, passphrase))
-        if keys.encryption:
-            # The key that encrypts has to be the newest, or a rotation would switch to another one.
-            now = int(time.time())
-            maker.write_encryption_keys([{**one, "created": now - age} for age, one in enumerate(keys.encryption)])
-        maker.write(_scale.FILE, _scale.render(record))
-        maker.carry_out()
-        maker.check()
-        if problem := next(store.problems(), ""):
-            raise _authority.AuthorityError(problem)
-        os.rename(store.directory, target)
+        _fill_store(staging, keys, passphrase=passphrase, record=record)
+        os.rename(staging.directory, target)
         _files.sync_directory(os.path.dirname(target))
     except OSError as error:
-        raise _local.LocalError(f"Importing the keys into {target} failed: {error.strerror}. It must not be a mount point.") from error
+        raise _local.LocalError(
+            f"Importing the keys into {target} failed: {error.strerror}. It must not be a mount point."
+        ) from error
     finally:
-        shutil.rmtree(store.directory, ignore_errors=True)
+        shutil.rmtree(staging.directory, ignore_errors=True)
+
+
+def _fill_store(store: _authority.AuthorityStore, keys: ClusterKeys, *, passphrase: str, record: _scale.Scale) -> None:
+    """Write the keys into a new store, create what kubeadm does not have, and check the result."""
+    known = _expressions.known()
+    settings = _authority_apply.Settings(passphrase, known.default("pki_authority_days"), known.default("pki_key_type"))
+    maker = _authority_apply.AuthorityMaker(store, settings)
+
+    _local.make_private_directory(store.directory)
+    for name in (*keys.private, _authority.ENCRYPTION_KEYS):
+        _local.make_private_directory(os.path.dirname(store.path(name)))
+    for name, pem in keys.certificates.items():
+        maker.write(name, pem.encode())
+    for name, private_key in keys.private.items():
+        maker.write(name, _x509.private_pem(private_key, passphrase))
+    if keys.encryption:
+        # The key that encrypts has to be the newest, or a rotation would switch to another one.
+        now = int(time.time())
+        maker.write_encryption_keys([{**key, "created": now - age} for age, key in enumerate(keys.encryption)])
+    maker.write(_scale.FILE, _scale.render(record))
+
+    maker.carry_out()
+    maker.check()
+    problem = next(store.problems(), "")
+    if problem:
+        raise _authority.AuthorityError(problem)

@@ -1,87 +1,123 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: decides whether the CAs, the service account signing key and the encryption keys can be imported."""
+"""Private to quorate.kubernetes: decides whether the CAs, the signing key and the encryption keys can be imported."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import (
-    API_SERVER,
-    PKI,
-)
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import API_SERVER, PKI
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show, show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
-    _values,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
-    Carry,
-    Cluster,
-    Differ,
-    Finding,
-    Host,
-    Refuse,
+    Difference,
+    ImportedSetting,
+    KubeadmCluster,
+    KubeadmHost,
+    Refusal,
+    SurveyFinding,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
 
 
-def names(certificate: str) -> set[str]:
-    """The DNS names and addresses of a certificate."""
+def read_alternative_names(certificate: str) -> set[str]:
+    """Return the DNS names and addresses of a certificate."""
     content = _x509.read_content(certificate, ())
     if content is None:
         raise _x509.X509Error("a certificate cannot be read")
     return {*content.dns, *content.addresses}
 
 
-def holder(cluster: Cluster) -> Host:
-    """The master from which the private keys are imported."""
+def choose_key_holder(cluster: KubeadmCluster) -> KubeadmHost:
+    """Return the master from which the private keys are imported: the one that lacks the fewest."""
     return min(cluster.masters, key=lambda host: len(host.answer["missing_keys"]))
 
 
-def secretbox_keys(config: Mapping[str, Any] | None) -> list[dict[str, str]]:
-    """The keys of an EncryptionConfiguration. The first one encrypts."""
-    return next(filter(None, map(_keys_of, (config or {}).get("resources", ()))), [])
+def get_secretbox_keys(config: Mapping[str, Any] | None) -> list[dict[str, str]]:
+    """Return the keys of an EncryptionConfiguration. The first one encrypts."""
+    if not config:
+        return []
+    for entry in config.get("resources", ()):
+        keys = _get_entry_keys(entry)
+        if keys:
+            return keys
+    return []
 
 
-def _keys_of(entry: Mapping[str, Any]) -> list[dict[str, str]]:
-    return [key for provider in entry["providers"] for key in _values.at(provider, "secretbox", "keys") or ()]
+def _get_entry_keys(entry: Mapping[str, Any]) -> list[dict[str, str]]:
+    keys: list[dict[str, str]] = []
+    for provider in entry["providers"]:
+        keys.extend(_values.get_nested(provider, "secretbox", "keys") or ())
+    return keys
 
 
-def authorities(cluster: Cluster) -> Iterator[Finding]:
-    for name in holder(cluster).answer["missing_keys"]:
-        yield Refuse(f"{PKI}/{show_name(name)} is missing, as with an external CA", "Put all keys on one master. adopt_finish removes them")
-    for name in (*(f"{one}.crt" for one in _survey_model.AUTHORITIES.values()), _survey_model.TOKEN_PUBLIC_KEY):
-        text, *others = {host.answer["public"][name] for host in cluster.masters}
-        if others:
-            yield Refuse(f"The masters differ in {PKI}/{name}", "Finish the rotation of this key first")
-        elif text.count("-----BEGIN") != 1:
-            yield Refuse(
-                f"{PKI}/{name} does not have exactly one certificate or key", "Finish its rotation first. A chain cannot be imported"
-            )
-        elif name.endswith(".crt") and not all(_x509.issued(one, one) for one in _x509.read_bundle(text)):
-            yield Refuse(f"{PKI}/{name} is an intermediate CA", "Only root CAs can be imported")
-
-
-def encryption(cluster: Cluster) -> Iterator[Finding]:
-    config, *others = (host.file(API_SERVER, _survey_model.ENCRYPTION) or {} for host in cluster.masters)
-    entries, keys = config.get("resources", ()), secretbox_keys(config)
-    if any(other != config for other in others):
-        yield Refuse("The masters differ in their EncryptionConfiguration", "Give all of them the same file")
-    for kind in sorted({kind for entry in entries for provider in entry["providers"] for kind in provider} - {"secretbox", "identity"}):
-        yield Refuse(
-            f"The cluster has the encryption provider {show(kind)}", "Encrypt all objects again with secretbox, and remove the provider"
+def check_cas(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
+    """Check that the masters share their root CAs and their service account key, and that one has all private keys."""
+    for name in choose_key_holder(cluster).answer["missing_keys"]:
+        yield Refusal(
+            f"{PKI}/{show_name(name)} is missing, as with an external CA",
+            "Put all keys on one master. adopt_finish removes them",
         )
-    encrypted = [name for entry in entries if "secretbox" in entry["providers"][0] for name in entry["resources"]]
-    has_exceptions = "*" in "".join(encrypted) and any("identity" in entry["providers"][0] for entry in entries)
-    if has_exceptions or any(_keys_of(entry) not in ([], keys) for entry in entries):
-        yield Refuse(
-            "Resources have different encryption keys, or are exempt from a wildcard", "Use one entry in the EncryptionConfiguration"
+
+    ca_files = [f"{ca}.crt" for ca in _survey_model.AUTHORITIES.values()]
+    for name in (*ca_files, _survey_model.TOKEN_PUBLIC_KEY):
+        pem, *differing = {host.answer["public"][name] for host in cluster.masters}
+        if differing:
+            yield Refusal(f"The masters differ in {PKI}/{name}", "Finish the rotation of this key first")
+        elif pem.count("-----BEGIN") != 1:
+            yield Refusal(
+                f"{PKI}/{name} does not have exactly one certificate or key",
+                "Finish its rotation first. A chain cannot be imported",
+            )
+        elif name in ca_files and not _is_self_signed(pem):
+            yield Refusal(f"{PKI}/{name} is an intermediate CA", "Only root CAs can be imported")
+
+
+def _is_self_signed(pem: str) -> bool:
+    return all(_x509.issued(certificate, certificate) for certificate in _x509.read_bundle(pem))
+
+
+def survey_encryption(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
+    """Import encryption at rest. The collection supports secretbox, with the same keys for all resources."""
+    config, *others = [host.get_file(API_SERVER, _survey_model.ENCRYPTION) or {} for host in cluster.masters]
+    entries = config.get("resources", ())
+    keys = get_secretbox_keys(config)
+    if any(other != config for other in others):
+        yield Refusal("The masters differ in their EncryptionConfiguration", "Give all of them the same file")
+    for provider in _find_unsupported_providers(entries):
+        yield Refusal(
+            f"The cluster has the encryption provider {show(provider)}",
+            "Encrypt all objects again with secretbox, and remove the provider",
+        )
+
+    # The first provider of an entry decides how its resources are written.
+    encrypted_resources = []
+    for entry in entries:
+        if "secretbox" in entry["providers"][0]:
+            encrypted_resources.extend(entry["resources"])
+    has_wildcard = "*" in "".join(encrypted_resources)
+    has_exemptions = has_wildcard and any("identity" in entry["providers"][0] for entry in entries)
+    if has_exemptions or any(_get_entry_keys(entry) not in ([], keys) for entry in entries):
+        yield Refusal(
+            "Resources have different encryption keys, or are exempt from a wildcard",
+            "Use one entry in the EncryptionConfiguration",
         )
     if len(keys) > 1:
-        yield Differ("Several encryption keys count as an unfinished rotation. After adopt_finish, rotate_keys drops all but the first.")
-    yield Carry("masters_encryption", bool(encrypted))
-    if encrypted:
-        yield Carry("masters_encrypted_resources", encrypted)
+        yield Difference(
+            "Several encryption keys count as an unfinished rotation. "
+            "After adopt_finish, rotate_keys drops all but the first."
+        )
+    yield ImportedSetting("masters_encryption", bool(encrypted_resources))
+    if encrypted_resources:
+        yield ImportedSetting("masters_encrypted_resources", encrypted_resources)
+
+
+def _find_unsupported_providers(entries: Iterable[Mapping[str, Any]]) -> list[str]:
+    names: set[str] = set()
+    for entry in entries:
+        for provider in entry["providers"]:
+            names.update(provider)
+    return sorted(names - {"secretbox", "identity"})

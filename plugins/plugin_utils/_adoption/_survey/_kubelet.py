@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: carries over the settings of kubelet. It keeps its version and runs as root, so each setting keeps its meaning."""
+"""Private to quorate.kubernetes: imports the settings of kubelet.
+
+kubelet keeps its version and still runs as root, so each setting keeps its meaning.
+"""
 
 from __future__ import annotations
 
@@ -24,32 +27,44 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
     _values,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
-    Carry,
-    Cluster,
-    Differ,
-    Finding,
-    Host,
-    Refuse,
+    Difference,
+    ImportedSetting,
+    KubeadmCluster,
+    KubeadmHost,
+    Refusal,
+    SurveyFinding,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import scalar
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
-    _flag_checks,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
 
-CONFIG = "workers_kubelet_config"
-ROOT = "/var/lib/kubelet"
-SERVING = (f"{ROOT}/pki/kubelet.crt", f"{ROOT}/pki/kubelet.key")
-REPLACED = (
-    *("apiVersion", "kind", "cgroupDriver", "containerRuntimeEndpoint", "registerWithTaints", "rotateCertificates", "serverTLSBootstrap"),
-    *("staticPodPath", "tlsCertFile", "tlsPrivateKeyFile"),
+CONFIG_VARIABLE = "workers_kubelet_config"
+ROOT_DIRECTORY = "/var/lib/kubelet"
+SERVING_CERTIFICATE = f"{ROOT_DIRECTORY}/pki/kubelet.crt"
+SERVING_KEY = f"{ROOT_DIRECTORY}/pki/kubelet.key"
+REPLACED_KEYS = (
+    "apiVersion",
+    "kind",
+    "cgroupDriver",
+    "containerRuntimeEndpoint",
+    "registerWithTaints",
+    "rotateCertificates",
+    "serverTLSBootstrap",
+    "staticPodPath",
+    "tlsCertFile",
+    "tlsPrivateKeyFile",
 )
 REPLACED_FLAGS = (
-    r"(bootstrap-)?kubeconfig|cert-dir|cgroup-driver|cloud-provider|config|container-runtime-endpoint|hostname-override|node-ip|pod-manifest-path"
+    r"(bootstrap-)?kubeconfig|cert-dir|cgroup-driver|cloud-provider|config|container-runtime-endpoint"
+    r"|hostname-override|node-ip|pod-manifest-path"
     r"|register-with-taints|root-dir|rotate-(server-)?certificates|tls-(cert|private-key)-file"
 )
-NESTED: Mapping[str, Mapping[str, Any]] = {
-    "authentication": {"anonymous": {"enabled": False}, "webhook": {"enabled": True}, "x509": {"clientCAFile": f"{PKI}/ca.crt"}},
+SECTION_DEFAULTS: Mapping[str, Mapping[str, Any]] = {
+    "authentication": {
+        "anonymous": {"enabled": False},
+        "webhook": {"enabled": True},
+        "x509": {"clientCAFile": f"{PKI}/ca.crt"},
+    },
     "authorization": {"mode": "Webhook"},
     "crashLoopBackOff": {},
     "logging": {},
@@ -57,71 +72,117 @@ NESTED: Mapping[str, Mapping[str, Any]] = {
 }
 """Sections that kubeadm fills with zeros, each with what the collection has there too."""
 
-OF_KUBERNETES = {"podPidsLimit": -1, "seccompDefault": False, "resolvConf": "/etc/resolv.conf"}
-"""Defaults that the collection changes."""
+UPSTREAM_DEFAULTS = {"podPidsLimit": -1, "seccompDefault": False, "resolvConf": "/etc/resolv.conf"}
+"""Defaults of Kubernetes that the collection changes."""
 
-_DELETED = re.compile(rf"{PKI}(/etcd)?(/|/[\w-]*ca\.key)?")
-"""adopt_finish keeps other files of kubeadm that a container mounts by their names."""
+_DELETED_PATH = re.compile(rf"{PKI}(/etcd)?(/|/[\w-]*ca\.key)?")
+"""adopt_finish deletes keys here. It keeps other files of kubeadm that a container mounts by their names."""
 
-_EXPIRING = re.compile(rf"{DIRECTORY}/([\w-]+\.conf|pki/.+\.key)")
+_EXPIRING_PATH = re.compile(rf"{DIRECTORY}/([\w-]+\.conf|pki/.+\.key)")
 
 
-def settings(cluster: Cluster, host: Host) -> Iterator[Finding]:
+def survey_kubelet(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
     kubelet = host.answer["kubelet"]
     if not kubelet["config"]:
-        yield Refuse("kubelet has no configuration file", "Restore it with kubeadm upgrade node phase kubelet-config")
-    if kubelet["flags"].get("root-dir", [ROOT])[-1].rstrip("/") != ROOT:
-        yield Refuse(f"The directory of kubelet is not {ROOT}", "Drain the node, and mount the directory there")
-    if host.kubelet_setting("cgroup-driver", "cgroupDriver") == "cgroupfs":
-        yield _containerd.CGROUPFS
-    usual = {
-        "clusterDNS": [_dns.address(cluster)],
+        yield Refusal("kubelet has no configuration file", "Restore it with kubeadm upgrade node phase kubelet-config")
+    if host.get_kubelet_flag("root-dir", ROOT_DIRECTORY).rstrip("/") != ROOT_DIRECTORY:
+        yield Refusal(
+            f"The directory of kubelet is not {ROOT_DIRECTORY}", "Drain the node, and mount the directory there"
+        )
+    if host.get_kubelet_setting("cgroup-driver", "cgroupDriver") == "cgroupfs":
+        yield _containerd.CGROUPFS_REFUSAL
+    yield from _import_config(cluster, host)
+    yield from _flags.import_flags(
+        "kubelet",
+        kubelet["flags"],
+        variable=_flag_checks.KUBELET,
+        # Files in config-dir would override those of the collection.
+        required={"config-dir": ""},
+        handled=REPLACED_FLAGS,
+        runs_on_host=True,
+    )
+
+
+def _import_config(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[ImportedSetting]:
+    collection_defaults = {
+        "clusterDNS": [_dns.get_service_address(cluster)],
         "clusterDomain": cluster.domain,
         "healthzBindAddress": "127.0.0.1",
         "healthzPort": 10248,
         "resolvConf": host.answer["system"]["resolver"],
     }
-    for name, value in _values.without({**OF_KUBERNETES, **kubelet["config"]}, *REPLACED).items():
-        own = _values.beyond(_values.without_zeros(value or {}, meant=["enabled"]), NESTED[name]) or None if name in NESTED else value
-        if own not in (None, "0s", usual.get(name)):
-            yield Carry(CONFIG, {name: own})
-    # Files in config-dir would override those of the collection.
-    yield from _flags.carried(
-        "kubelet", kubelet["flags"], variable=_flag_checks.KUBELET, required={"config-dir": ""}, handled=REPLACED_FLAGS, sees_host=True
-    )
+    effective_config = {**UPSTREAM_DEFAULTS, **host.answer["kubelet"]["config"]}
+    for name, value in _values.without_keys(effective_config, *REPLACED_KEYS).items():
+        if name in SECTION_DEFAULTS:
+            section = _values.without_zeros(value or {}, zero_is_explicit=["enabled"])
+            overrides = _values.without_defaults(section, SECTION_DEFAULTS[name])
+            if overrides:
+                yield ImportedSetting(CONFIG_VARIABLE, {name: overrides})
+        elif value not in (None, "0s", collection_defaults.get(name)):
+            yield ImportedSetting(CONFIG_VARIABLE, {name: value})
 
 
-def serving_certificate(cluster: Cluster, host: Host) -> Iterator[Finding]:
-    """The new API servers verify the old kubelets. The adoption can replace only the certificate at the usual path."""
-    folder = host.answer["kubelet"]["flags"].get("cert-dir", [f"{ROOT}/pki"])[-1].rstrip("/")
-    certificate = host.kubelet_setting("tls-cert-file", "tlsCertFile") or f"{folder}/kubelet.crt"
-    key = host.kubelet_setting("tls-private-key-file", "tlsPrivateKeyFile") or f"{folder}/kubelet.key"
-    if (certificate, key) == SERVING and scalar(host.kubelet_setting("rotate-server-certificates", "serverTLSBootstrap")) != "true":
-        return
-    served, authority = host.answer["kubelet"]["serving"], _x509.read_bundle(cluster.masters[0].answer["public"]["ca.crt"])[0]
-    if not (served and _x509.issued(_x509.read_bundle(served)[0], authority) and host.address in _keys.names(served)):
-        yield Refuse(
-            f"The serving certificate of kubelet is neither {SERVING[0]} nor signed by the CA of the cluster for the address of the node",
+def check_serving_certificate(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+    """Check that the new API servers will be able to verify the old kubelet."""
+    if not _has_replaceable_certificate(host) and not _has_trusted_certificate(cluster, host):
+        yield Refusal(
+            f"The serving certificate of kubelet is neither {SERVING_CERTIFICATE} "
+            "nor signed by the CA of the cluster for the address of the node",
             "Approve its CertificateSigningRequest, or remove tlsCertFile and serverTLSBootstrap",
         )
 
 
-def static_pods(_cluster: Cluster, host: Host) -> Iterator[Finding]:
-    path = (host.kubelet_setting("pod-manifest-path", "staticPodPath") or "").rstrip("/")
-    if path not in ("", MANIFESTS):
-        yield Refuse(f"kubelet reads static pods from {show(path)}", f"Move them to {MANIFESTS}")
-    for file, pod in host.answer["other_pods"].items() if path == MANIFESTS else ():
-        yield Carry(CONFIG, {"staticPodPath": MANIFESTS})
-        if pod["name"] in _survey_model.STATIC_PODS:
-            yield Refuse(
-                f"{show(file)} is another manifest of {pod['name']}, which would start beside the unit", f"Move it out of {MANIFESTS}"
-            )
-        elif deleted := next(filter(_DELETED.fullmatch, pod["paths"]), ""):
-            yield Refuse(
-                f"The static pod {show(pod['name'])} mounts {show(deleted)}, but adopt_finish deletes the keys there",
+def _has_replaceable_certificate(host: KubeadmHost) -> bool:
+    """Tell whether kubelet serves the certificate at the default path, the only one that the adoption can replace."""
+    directory = host.get_kubelet_flag("cert-dir", f"{ROOT_DIRECTORY}/pki").rstrip("/")
+    certificate = host.get_kubelet_setting("tls-cert-file", "tlsCertFile") or f"{directory}/kubelet.crt"
+    key = host.get_kubelet_setting("tls-private-key-file", "tlsPrivateKeyFile") or f"{directory}/kubelet.key"
+    if certificate != SERVING_CERTIFICATE or key != SERVING_KEY:
+        return False
+    bootstraps = host.get_kubelet_setting("rotate-server-certificates", "serverTLSBootstrap")
+    return scalar(bootstraps) != "true"
+
+
+def _has_trusted_certificate(cluster: KubeadmCluster, host: KubeadmHost) -> bool:
+    pem = host.answer["kubelet"]["serving"]
+    ca = _x509.read_bundle(cluster.masters[0].answer["public"]["ca.crt"])[0]
+    if not pem:
+        return False
+    certificate = _x509.read_bundle(pem)[0]
+    return _x509.issued(certificate, ca) and host.address in _keys.read_alternative_names(pem)
+
+
+def survey_static_pods(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+    """Keep the user's own static pods running."""
+    setting = host.get_kubelet_setting("pod-manifest-path", "staticPodPath") or ""
+    directory = setting.rstrip("/")
+    if directory == MANIFESTS:
+        for file, pod in host.answer["other_pods"].items():
+            yield ImportedSetting(CONFIG_VARIABLE, {"staticPodPath": MANIFESTS})
+            yield from _check_static_pod(file, pod)
+    elif directory:
+        yield Refusal(f"kubelet reads static pods from {show(directory)}", f"Move them to {MANIFESTS}")
+
+
+def _check_static_pod(file: str, pod: Mapping[str, Any]) -> Iterator[SurveyFinding]:
+    name = pod["name"]
+    if name in _survey_model.STATIC_PODS:
+        yield Refusal(
+            f"{show(file)} is another manifest of {name}, which would start beside the unit",
+            f"Move it out of {MANIFESTS}",
+        )
+        return
+    for path in pod["paths"]:
+        if _DELETED_PATH.fullmatch(path):
+            yield Refusal(
+                f"The static pod {show(name)} mounts {show(path)}, but adopt_finish deletes the keys there",
                 f"Give it {DIRECTORY}/admin.conf, or credentials of its own",
             )
-        elif expiring := next(filter(_EXPIRING.fullmatch, pod["paths"]), ""):
-            yield Differ(
-                f"The static pod {show(pod['name'])} uses {show(expiring)}, which nothing renews. Replace it before it expires, and before rotate_ca."
+            return
+    for path in pod["paths"]:
+        if _EXPIRING_PATH.fullmatch(path):
+            yield Difference(
+                f"The static pod {show(name)} uses {show(path)}, which nothing renews. "
+                "Replace it before it expires, and before rotate_ca."
             )
+            return

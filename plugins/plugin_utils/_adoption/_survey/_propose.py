@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: makes the proposal of a survey from the answers of the hosts."""
+"""Private to quorate.kubernetes: makes the proposal of a survey from the answers of the hosts.
+
+Each step looks at one subject. It has to be a generator: an error in it then ends only that step, as a refusal.
+"""
 
 from __future__ import annotations
 
@@ -12,6 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
     _access,
     _answer,
+    _cluster_settings,
     _containerd,
     _control_plane,
     _dns,
@@ -24,84 +28,134 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
     _nodes,
     _proxy,
     _values,
-    _whole,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
-    Carry,
-    Cluster,
-    Finding,
-    Host,
+    ImportedSetting,
+    KubeadmCluster,
+    KubeadmHost,
     Proposal,
-    Refuse,
+    Refusal,
+    SurveyFinding,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
-OF_CLUSTER = (
-    *(_whole.identity, _whole.versions, _whole.networks, _whole.endpoint, _whole.requests),
-    *(_keys.authorities, _keys.encryption, _etcd.members, _proxy.settings, _flannel.network, _dns.settings),
+ClusterStep = Callable[[KubeadmCluster], Iterator[SurveyFinding]]
+HostStep = Callable[[KubeadmCluster, KubeadmHost], Iterator[SurveyFinding]]
+
+CLUSTER_STEPS: tuple[ClusterStep, ...] = (
+    _cluster_settings.survey_identity,
+    _cluster_settings.survey_versions,
+    _cluster_settings.survey_networks,
+    _cluster_settings.survey_endpoint,
+    _cluster_settings.check_signing_requests,
+    _keys.check_cas,
+    _keys.survey_encryption,
+    _etcd.survey_cluster,
+    _proxy.survey_kube_proxy,
+    _flannel.survey_network,
+    _dns.survey_coredns,
 )
-OF_MASTERS: tuple[Callable[[Cluster, Host], Iterator[Finding]], ...] = (
-    *(_etcd.member, _control_plane.api_server, _control_plane.controller_manager, _control_plane.scheduler),
-    *(_access.authentication, _access.authorization, _access.admission, _access.audit),
+MASTER_STEPS: tuple[HostStep, ...] = (
+    _etcd.survey_member,
+    _control_plane.survey_api_server,
+    _control_plane.survey_controller_manager,
+    _control_plane.survey_scheduler,
+    _access.survey_authentication,
+    _access.check_authorization,
+    _access.survey_admission,
+    _access.survey_audit,
 )
-OF_NODES: tuple[Callable[[Cluster, Host], Iterator[Finding]], ...] = (
-    *(_nodes.node, _nodes.system, _nodes.units, _containerd.settings, _flannel.interface),
-    *(_kubelet.settings, _kubelet.serving_certificate, _kubelet.static_pods),
+NODE_STEPS: tuple[HostStep, ...] = (
+    _nodes.survey_node,
+    _nodes.survey_system,
+    _nodes.check_units,
+    _containerd.survey_containerd,
+    _flannel.survey_interface,
+    _kubelet.survey_kubelet,
+    _kubelet.check_serving_certificate,
+    _kubelet.survey_static_pods,
 )
-_UNREADABLE = (*_answer.MALFORMED, _x509.X509Error)
+_DATA_ERRORS = (*_answer.MALFORMED_DATA_ERRORS, _x509.X509Error)
 
 
-def propose(answers: Mapping[str, Mapping[str, Any]], given: Mapping[str, Any]) -> Proposal:
-    """C(given) are the variables of the collection in the inventory of this run."""
+def propose(answers: Mapping[str, Mapping[str, Any]], user_choices: Mapping[str, Any]) -> Proposal:
+    """Decide which variables describe the cluster, and whether it can be adopted.
+
+    Args:
+        answers: the parsed answer of each host, by its name in the inventory of this run.
+        user_choices: the variables of the collection to keep from that inventory.
+    """
     proposal = Proposal()
-    for name, answer in answers.items():
-        _collect(proposal, _hosts.obstacles(answer), name)
-    try:
-        hosts = [] if proposal.is_refused else _hosts.match(answers, proposal)
-    except _UNREADABLE as error:
-        proposal.note(_not_understood(error))
-    if proposal.is_refused:
+    cluster = _identify_cluster(answers, user_choices, proposal)
+    if cluster is None:
         return proposal
-    cluster = proposal.cluster = Cluster(hosts, given)
-    proposal.variables = {host.name: {} for host in hosts}
-    for of_cluster in OF_CLUSTER:
-        _collect(proposal, of_cluster(cluster))
-    for host in hosts:
-        for of_host in (*(OF_MASTERS if host.is_master else ()), *OF_NODES):
-            _collect(proposal, of_host(cluster, host), host.name)
-    for problem in _inventory_check.inventory(cluster, proposal.variables)[1]:
-        what = f"The collection would refuse the inventory: {f'{problem.place}: ' if problem.place else ''}{problem.what}"
-        proposal.note(Refuse(what, f"Change the cluster to fit. The advice for an inventory is: {problem.remedy}"), *problem.hosts)
+    proposal.cluster = cluster
+    proposal.variables = {host.name: {} for host in cluster.hosts}
+
+    for cluster_step in CLUSTER_STEPS:
+        _add_findings(proposal, cluster_step(cluster))
+    for host in cluster.hosts:
+        steps = MASTER_STEPS + NODE_STEPS if host.is_master else NODE_STEPS
+        for step in steps:
+            _add_findings(proposal, step(cluster, host), host.name)
+
+    _inventory, problems = _inventory_check.build_inventory(cluster, proposal.variables)
+    for problem in problems:
+        place = f"{problem.place}: " if problem.place else ""
+        refusal = Refusal(
+            f"The collection would refuse the inventory: {place}{problem.what}",
+            f"Change the cluster to fit. The advice for an inventory is: {problem.remedy}",
+        )
+        proposal.add_note(refusal, *problem.hosts)
     return proposal
 
 
-def _collect(proposal: Proposal, findings: Iterable[Finding], *hosts: str) -> None:
-    """Without hosts, the findings apply to all."""
+def _identify_cluster(
+    answers: Mapping[str, Mapping[str, Any]], user_choices: Mapping[str, Any], proposal: Proposal
+) -> KubeadmCluster | None:
+    """Return the cluster that the hosts form. If they form none, add the reasons to the proposal."""
+    for name, answer in answers.items():
+        _add_findings(proposal, _hosts.check_answer(answer), name)
+    if proposal.is_refused:
+        return None
     try:
-        for finding in map(_writable, findings):
-            if not isinstance(finding, Carry):
-                proposal.note(finding, *hosts)
-                continue
-            for own in (proposal.variables[host] for host in hosts or proposal.variables):
-                is_mapping = isinstance(finding.value, Mapping)
-                own[finding.variable] = {**own.get(finding.variable, {}), **finding.value} if is_mapping else finding.value
-    except _UNREADABLE as error:
-        proposal.note(_not_understood(error), *hosts)
+        hosts = _hosts.match_nodes(answers, proposal)
+    except _DATA_ERRORS as error:
+        proposal.add_note(_explain_error(error))
+        return None
+    return None if proposal.is_refused else KubeadmCluster(hosts, user_choices)
 
 
-def _writable(finding: Finding) -> Finding:
-    """Every value passes here on its way from a host into the inventory."""
-    if isinstance(finding, Carry):
-        place = f"{finding.variable} ({show_hosts(finding.value)})" if isinstance(finding.value, Mapping) else finding.variable
-        remedy = "Remove the setting, and add it to the inventory after the adoption"
-        for text in _values.texts(finding.value):
-            if _answer.SECRET in text:
-                return Refuse(f"{place} would have a secret, which the survey does not write", remedy)
-            if _expressions.EXPRESSION.search(text):
-                return Refuse(f"{place} would have a text that Ansible evaluates as a template", remedy)
-    return finding
+def _add_findings(proposal: Proposal, findings: Iterable[SurveyFinding], *hosts: str) -> None:
+    """Add the findings of one step for these hosts, or for the whole cluster if no host is named."""
+    try:
+        for finding in findings:
+            if not isinstance(finding, ImportedSetting):
+                proposal.add_note(finding, *hosts)
+            elif refusal := _check_safe_to_write(finding):
+                proposal.add_note(refusal, *hosts)
+            else:
+                proposal.add_setting(finding, *hosts)
+    except _DATA_ERRORS as error:
+        proposal.add_note(_explain_error(error), *hosts)
 
 
-def _not_understood(error: Exception) -> Refuse:
-    return Refuse(f"The survey does not understand a setting ({one_line(repr(error))})", "Report this, with the output of -v")
+def _check_safe_to_write(setting: ImportedSetting) -> Refusal | None:
+    """Refuse secrets and templates. Every value passes here on its way from a host into the inventory."""
+    place = setting.variable
+    if isinstance(setting.value, Mapping):
+        place += f" ({show_hosts(setting.value)})"
+    remedy = "Remove the setting, and add it to the inventory after the adoption"
+    for text in _values.iter_strings(setting.value):
+        if _answer.SECRET_PLACEHOLDER in text:
+            return Refusal(f"{place} would have a secret, which the survey does not write", remedy)
+        if _expressions.EXPRESSION.search(text):
+            return Refusal(f"{place} would have a text that Ansible evaluates as a template", remedy)
+    return None
+
+
+def _explain_error(error: Exception) -> Refusal:
+    return Refusal(
+        f"The survey does not understand a setting ({one_line(repr(error))})", "Report this, with the output of -v"
+    )

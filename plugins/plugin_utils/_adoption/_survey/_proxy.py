@@ -1,29 +1,23 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: carries over the settings of kube-proxy."""
+"""Private to quorate.kubernetes: imports the settings of kube-proxy."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
-    _flags,
-    _values,
-    _workloads,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _flags, _values, _workloads
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
-    Carry,
-    Cluster,
-    Finding,
+    ImportedSetting,
+    KubeadmCluster,
+    SurveyFinding,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
-    _flag_checks,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks
 
-FILE = "/var/lib/kube-proxy/config.conf"
-MEANT = (
+CONFIG_FILE = "/var/lib/kube-proxy/config.conf"
+ZERO_IS_EXPLICIT = (
     "featureGates",
     "localhostNodePorts",
     "masqueradeBit",
@@ -35,20 +29,37 @@ MEANT = (
 )
 """Settings in which zero or false is not the default."""
 
+UPSTREAM_DEFAULTS = {"healthzBindAddress": "0.0.0.0:10256", "clusterCIDR": ""}
+"""The collection changes these. It binds the health port to localhost, but external load balancers may use it."""
 
-def settings(cluster: Cluster) -> Iterator[Finding]:
-    yield Carry("cluster_kube_proxy", bool(cluster.api["proxy"]))
-    if not cluster.api["proxy"]:
+
+def survey_kube_proxy(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
+    daemon_sets = cluster.api["proxy"]
+    yield ImportedSetting("cluster_kube_proxy", bool(daemon_sets))
+    if not daemon_sets:
         return
-    pod = cluster.api["proxy"][0]
-    yield from _workloads.replaceable(cluster, cluster.api["proxy"])
-    yield from _workloads.extras("kube-proxy", pod, copied=[FILE], known=["NODE_NAME"])
-    usual_flags = {"hostname-override": "$(NODE_NAME)"}
-    yield from _flags.carried("kube-proxy", pod["flags"], variable=_flag_checks.PROXY, required={"config": FILE}, usual=usual_flags)
-    replaced = {"apiVersion": None, "kind": None, "hostnameOverride": None, "clientConnection": {"kubeconfig": None}}
-    given = _values.without_zeros(_settings.merge(pod["files"]["config.conf"], replaced), meant=MEANT)
-    mode = "nftables" if given.get("mode") == "nftables" else "iptables"
-    usual = {"bindAddress": "0.0.0.0", "clusterCIDR": ",".join(cluster.pods) or None, "mode": mode}  # noqa: S104 - compared only
-    yield Carry("workers_kube_proxy_mode", mode)
-    # External load balancers may ask the health port, which the collection would bind to localhost.
-    yield Carry("workers_kube_proxy_config", _values.beyond({"healthzBindAddress": "0.0.0.0:10256", "clusterCIDR": "", **given}, usual))
+
+    daemon_set = daemon_sets[0]
+    yield from _workloads.check_daemon_sets(cluster, daemon_sets)
+    yield from _workloads.check_pod("kube-proxy", daemon_set, imported_paths=[CONFIG_FILE], ignored_names=["NODE_NAME"])
+    yield from _flags.import_flags(
+        "kube-proxy",
+        daemon_set["flags"],
+        variable=_flag_checks.PROXY,
+        required={"config": CONFIG_FILE},
+        defaults={"hostname-override": "$(NODE_NAME)"},
+    )
+
+    removals = {"apiVersion": None, "kind": None, "hostnameOverride": None, "clientConnection": {"kubeconfig": None}}
+    document = _settings.merge(daemon_set["files"]["config.conf"], removals)
+    running_config = _values.without_zeros(document, zero_is_explicit=ZERO_IS_EXPLICIT)
+    mode = "nftables" if running_config.get("mode") == "nftables" else "iptables"
+    collection_defaults = {
+        "bindAddress": "0.0.0.0",  # noqa: S104 - compared only
+        "clusterCIDR": ",".join(cluster.pod_networks) or None,
+        "mode": mode,
+    }
+    yield ImportedSetting("workers_kube_proxy_mode", mode)
+    effective_config = {**UPSTREAM_DEFAULTS, **running_config}
+    overrides = _values.without_defaults(effective_config, collection_defaults)
+    yield ImportedSetting("workers_kube_proxy_config", overrides)

@@ -17,37 +17,41 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _answer
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 
-REGISTERED = "__adopt_read"
+REGISTERED_VARIABLE = "__adopt_read"
 
 
-class ReadingAction(_host_action.HostAction):
-    """An action that gets secrets from a host. They exist only in its process."""
+class KubeadmInfoAction(_host_action.HostAction):
+    """The base of actions that get secrets from a host. The secrets are unmasked only in the action's process."""
 
-    def use(self, raw: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        """The result of the task, from the answer of the host."""
+    def handle_answer(self, raw: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Turn the unmasked answer of the host into the result of the task."""
         raise NotImplementedError
 
-    def read(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def read_host(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Run kubeadm_info with these arguments, and pass its answer to C(handle_answer)."""
         mask = secrets.token_hex(32)
         result = self._execute_module(
             module_name="quorate.kubernetes.kubeadm_info", module_args={**arguments, "mask": mask}, task_vars=task_vars
         )
         if result.get("failed"):
-            raise _base.Refused(one_line(f"{result.get('msg', '')} {str(result.get('module_stderr', ''))[-200:]}"))
+            stderr_tail = str(result.get("module_stderr", ""))[-200:]
+            raise _base.Refused(one_line(f"{result.get('msg', '')} {stderr_tail}"))
         try:
-            return self.use(_survey_mask.unmasked(result["masked"], mask), task_vars)
+            raw = _survey_mask.unmasked(result["masked"], mask)
+            return self.handle_answer(raw, task_vars)
         except _answer.AnswerError as error:
             raise _base.Refused(f"{one_line(str(error))}.") from None
-        except _answer.MALFORMED as error:
-            # Without the message, which may quote a secret.
+        except _answer.MALFORMED_DATA_ERRORS as error:
+            # The message of the error is left out, because it may quote a secret.
             raise _base.Refused(
                 f"A manifest or a configuration file of the host has an unexpected form ({type(error).__name__})."
             ) from None
 
 
-def answer_of(hostvars: Mapping[str, Any], host: str) -> dict[str, Any] | None:
-    """The answer of a host, or its error. None if the run has not asked it."""
-    result = _ansible.raw_variables(hostvars, host).get(REGISTERED)
+def get_registered_answer(hostvars: Mapping[str, Any], host: str) -> dict[str, Any] | None:
+    """Return the answer of a host or its error, or None if the run has not asked the host."""
+    result = _ansible.raw_variables(hostvars, host).get(REGISTERED_VARIABLE)
     if result is None:
         return None
-    return dict(json.loads(json.dumps(plain(result.get("answer") or {"error": result.get("msg", "it was skipped")}))))
+    answer = result.get("answer") or {"error": result.get("msg", "it was skipped")}
+    return dict(json.loads(json.dumps(plain(answer))))

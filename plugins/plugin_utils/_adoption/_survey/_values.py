@@ -8,47 +8,58 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
-ZEROS = (None, "", "0", "0s", 0)
+ZERO_VALUES = (None, "", "0", "0s", 0)
 """kubeadm writes these, and false, for settings that nobody has set."""
 
 
-def at(value: Any, *path: str) -> Any:
-    """A nested value; None if it is missing."""
+def get_nested(value: Any, *path: str) -> Any:
+    """Return the value below a path of keys, or None if it is missing."""
     for key in path:
-        value = value.get(key) if isinstance(value, Mapping) else None
+        if not isinstance(value, Mapping):
+            return None
+        value = value.get(key)
     return value
 
 
-def without(settings: Mapping[str, Any], *names: str) -> dict[str, Any]:
-    return {name: value for name, value in settings.items() if name not in names}
+def without_keys(settings: Mapping[str, Any], *keys: str) -> dict[str, Any]:
+    return {key: value for key, value in settings.items() if key not in keys}
 
 
-def beyond(settings: Mapping[str, Any], usual: Mapping[str, Any]) -> dict[str, Any]:
-    """The settings that differ from the usual ones. An empty setting equals a missing one."""
-    found = {}
+def without_defaults(settings: Mapping[str, Any], defaults: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the settings that differ from their defaults. An empty setting equals a missing one."""
+    overrides = {}
     for name, value in settings.items():
         if isinstance(value, Mapping):
-            if inner := beyond(value, usual.get(name) or {}):
-                found[name] = inner
-        elif value != usual.get(name) and (name in usual or value not in ("", [])):
-            found[name] = value
-    return found
+            section = without_defaults(value, defaults.get(name) or {})
+            if section:
+                overrides[name] = section
+        elif value != defaults.get(name):
+            is_empty = value in ("", [])
+            if name in defaults or not is_empty:
+                overrides[name] = value
+    return overrides
 
 
-def without_zeros(settings: Mapping[str, Any], *, meant: Collection[str] = ()) -> dict[str, Any]:
-    """The settings that somebody has set. For those that are C(meant), zero differs from the default."""
-    found = {}
+def without_zeros(settings: Mapping[str, Any], *, zero_is_explicit: Collection[str] = ()) -> dict[str, Any]:
+    """Return the settings that somebody has set. Those named in C(zero_is_explicit) keep a zero or false."""
+    explicit = {}
     for name, value in settings.items():
-        kept = without_zeros(value, meant=meant) if isinstance(value, Mapping) and name not in meant else value
-        if kept not in (None, {}) and (name in meant or kept not in ZEROS):
-            found[name] = kept
-    return found
+        keeps_zero = name in zero_is_explicit
+        if isinstance(value, Mapping) and not keeps_zero:
+            value = without_zeros(value, zero_is_explicit=zero_is_explicit)
+        if value in (None, {}):
+            continue
+        if keeps_zero or value not in ZERO_VALUES:
+            explicit[name] = value
+    return explicit
 
 
-def texts(value: Any) -> Iterator[str]:
-    """All texts in a value, also the keys."""
+def iter_strings(value: Any) -> Iterator[str]:
+    """Yield all strings in a nested value, including the keys of its mappings."""
     if isinstance(value, str):
         yield value
-    elif isinstance(value, (Mapping, list)):
-        for item in [*value, *value.values()] if isinstance(value, Mapping) else value:
-            yield from texts(item)
+    elif isinstance(value, Mapping):
+        yield from iter_strings([*value.keys(), *value.values()])
+    elif isinstance(value, list):
+        for item in value:
+            yield from iter_strings(item)

@@ -11,75 +11,105 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
-    Cluster,
-    Differ,
-    Finding,
-    Refuse,
+    Difference,
+    KubeadmCluster,
+    Refusal,
+    SurveyFinding,
 )
 
-_CONTROLLER = re.compile(
-    r"argocd|fluxcd\.io|^(kustomize|helm)-controller$|cattle\.io/(id|hash)|kapp\.k14s\.io|configsync|addonmanager|^owner "
+HELM_ANNOTATION = "meta.helm.sh/release-name"
+_CONTROLLER_MARK = re.compile(
+    r"argocd|fluxcd\.io|^(kustomize|helm)-controller$|cattle\.io/(id|hash)|kapp\.k14s\.io"
+    r"|configsync|addonmanager|^owner "
 )
-HELM = "meta.helm.sh/release-name"
-_OF_ANY_HOST = re.compile(
-    r"/etc/(ssl|pki|ca-certificates|localtime)(/.*)?|/usr(/local)?/share/(ca-certificates|zoneinfo)|/lib/modules|/run/(xtables\.lock|flannel)"
-    r"|/usr/libexec/kubernetes/kubelet-plugins/volume/exec"
+_SYSTEM_PATH = re.compile(
+    r"/etc/(ssl|pki|ca-certificates|localtime)(/.*)?|/usr(/local)?/share/(ca-certificates|zoneinfo)"
+    r"|/lib/modules|/run/(xtables\.lock|flannel)|/usr/libexec/kubernetes/kubelet-plugins/volume/exec"
 )
 
 
-def controller(marks: Iterable[str]) -> str:
-    """The mark of a controller that would revert changes; empty if there is none."""
-    return next(filter(_CONTROLLER.search, marks), "")
+def find_controller(marks: Iterable[str]) -> str:
+    """Return the mark of a controller that would revert changes to an object, or an empty string.
+
+    The marks of an object are the names of its labels, annotations, owners and field managers.
+    """
+    for mark in marks:
+        if _CONTROLLER_MARK.search(mark):
+            return mark
+    return ""
 
 
-def tag(image: str) -> str:
-    """The version in the name of an image."""
-    return image.partition("@")[0].rpartition("/")[2].partition(":")[2].removeprefix("v")
+def parse_image_version(image: str) -> str:
+    """Return the tag of an image without a leading v, or an empty string if it has no tag."""
+    without_digest = image.partition("@")[0]
+    name_and_tag = without_digest.rpartition("/")[2]
+    tag = name_and_tag.partition(":")[2]
+    return tag.removeprefix("v")
 
 
-def extras(
-    name: str, pod: Mapping[str, Any], *, in_place: Collection[str] = (), copied: Collection[str] = (), known: Collection[str] = ()
-) -> Iterator[Finding]:
-    """Refuses the parts of a pod that are not understood.
+def check_pod(
+    component: str,
+    pod: Mapping[str, Any],
+    *,
+    host_paths: Collection[str] = (),
+    imported_paths: Collection[str] = (),
+    ignored_names: Collection[str] = (),
+) -> Iterator[SurveyFinding]:
+    """Refuse the parts of a pod that the unit of its component would lack.
 
     Args:
-        name: its name for messages.
-        pod: the pod.
-        in_place: paths that have to be the same on the host.
-        copied: paths whose content the survey carries over.
-        known: names of environment variables and init containers that a unit does not need.
+        component: its name for messages.
+        pod: the summary of the pod in a parsed answer.
+        host_paths: paths that have to be the same in the pod and on the host.
+        imported_paths: paths whose content the survey imports.
+        ignored_names: environment variables and init containers that a unit does not need.
     """
 
-    def is_understood(path: str, source: str) -> bool:
-        if any(f"{one}/".startswith(f"{path}/") for one in in_place) or _OF_ANY_HOST.fullmatch(path):
+    def is_supported_mount(path: str, source: str) -> bool:
+        if _contains_any(path, host_paths) or _SYSTEM_PATH.fullmatch(path):
             return path == source
-        return any(f"{one}/".startswith(f"{path}/") for one in copied)
+        return _contains_any(path, imported_paths)
 
-    found = {
-        "container": [one for one in (*pod["sidecars"], *pod["init"]) if one not in known],
-        "environment variable": [one for one in pod["environment"] if one not in known],
-        "volume": [path for path, source in pod["mounts"].items() if not is_understood(path, source)],
-        "setting": [one for one in ("hostAliases", "dnsConfig") if pod["spec"].get(one)],
+    unsupported = {
+        "container": [name for name in (*pod["sidecars"], *pod["init"]) if name not in ignored_names],
+        "environment variable": [name for name in pod["environment"] if name not in ignored_names],
+        "volume": [path for path, source in pod["mounts"].items() if not is_supported_mount(path, source)],
+        "setting": [name for name in ("hostAliases", "dnsConfig") if pod["spec"].get(name)],
     }
-    for kind, names in found.items():
-        for one in names:
-            yield Refuse(f"The pod of {name} has the {kind} {show(one)}, which its unit would lack", "Remove it from the pod")
+    for kind, names in unsupported.items():
+        for name in names:
+            yield Refusal(
+                f"The pod of {component} has the {kind} {show(name)}, which its unit would lack",
+                "Remove it from the pod",
+            )
     if pod["resources"].get("limits"):
-        yield Differ(f"The unit of {name} has no limits for CPU and memory.")
+        yield Difference(f"The unit of {component} has no limits for CPU and memory.")
 
 
-def replaceable(cluster: Cluster, daemon_sets: Sequence[Mapping[str, Any]]) -> Iterator[Finding]:
-    """Whether a unit on each node can replace the DaemonSets of a program."""
-    first = daemon_sets[0]
-    name = show(first["name"])
+def _contains_any(mount_path: str, paths: Iterable[str]) -> bool:
+    return any(f"{path}/".startswith(f"{mount_path}/") for path in paths)
+
+
+def check_daemon_sets(cluster: KubeadmCluster, daemon_sets: Sequence[Mapping[str, Any]]) -> Iterator[SurveyFinding]:
+    """Check that a unit on each node can replace the DaemonSets of a component."""
+    daemon_set = daemon_sets[0]
+    name = show(daemon_set["name"])
     if len(daemon_sets) > 1:
-        yield Refuse(f"The DaemonSets {name} and {show(daemon_sets[1]['name'])} run the same program", "Keep one for all nodes")
-    elif first["wanted"] != len(cluster.api["nodes"]):
-        yield Refuse(f"The DaemonSet {name} does not run on all nodes, but its unit would", "Let it run on all nodes, or delete it")
-    if mark := controller(first["marks"]):
-        yield Refuse(
-            f"A controller manages the DaemonSet {name} ({show(mark)}), and would bring its pods back beside the units",
-            "Release it from the controller without deleting it, and remove that label, annotation, owner or field manager",
+        other_name = show(daemon_sets[1]["name"])
+        yield Refusal(f"The DaemonSets {name} and {other_name} run the same program", "Keep one for all nodes")
+    elif daemon_set["wanted"] != len(cluster.api["nodes"]):
+        yield Refusal(
+            f"The DaemonSet {name} does not run on all nodes, but its unit would",
+            "Let it run on all nodes, or delete it",
         )
-    elif HELM in first["marks"]:
-        yield Differ(f"The DaemonSet {name} belongs to a Helm release. Do not upgrade that release again.")
+
+    controller = find_controller(daemon_set["marks"])
+    if controller:
+        yield Refusal(
+            f"A controller manages the DaemonSet {name} ({show(controller)}), "
+            "and would bring its pods back beside the units",
+            "Release it from the controller without deleting it, "
+            "and remove that label, annotation, owner or field manager",
+        )
+    elif HELM_ANNOTATION in daemon_set["marks"]:
+        yield Difference(f"The DaemonSet {name} belongs to a Helm release. Do not upgrade that release again.")

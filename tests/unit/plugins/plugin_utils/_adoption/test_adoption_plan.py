@@ -27,19 +27,19 @@ def cluster(owners, stage="begun", *, absent=(), lost=(), **observed):
             "expired": [],
             "missing": [],
         } | observed.get(name, {})
-    return _plan.Cluster(dict(sorted(hosts.items())), ["m1", "m2", "m3"], absent, lost)
+    return _plan.AdoptionState(dict(sorted(hosts.items())), ["m1", "m2", "m3"], absent, lost)
 
 
 @pytest.mark.parametrize(
     ("goal", "owners", "masters", "nodes"),
     [
-        (_plan.adopt, "- - - - -", "m1 m2 m3", "m1 m2 m3 a1 w2"),
-        (_plan.adopt, "cck kkk cmk k k", "m3 m2", "m1 m2 m3 a1 w2"),
-        (_plan.adopt, "cck ccc ccc k m", "", "w2 m1 a1"),
-        (_plan.adopt, "ccc ccc ccc c c", "", ""),
-        (_plan.rollback, "cck mkk kkk k k", "m2 m1", ""),
-        (_plan.rollback, "ccc ccm cck k k", "m1 m2 m3", "m2 m1"),
-        (_plan.rollback, "- - - - -", "", ""),
+        (_plan.plan_adoption, "- - - - -", "m1 m2 m3", "m1 m2 m3 a1 w2"),
+        (_plan.plan_adoption, "cck kkk cmk k k", "m3 m2", "m1 m2 m3 a1 w2"),
+        (_plan.plan_adoption, "cck ccc ccc k m", "", "w2 m1 a1"),
+        (_plan.plan_adoption, "ccc ccc ccc c c", "", ""),
+        (_plan.plan_rollback, "cck mkk kkk k k", "m2 m1", ""),
+        (_plan.plan_rollback, "ccc ccm cck k k", "m1 m2 m3", "m2 m1"),
+        (_plan.plan_rollback, "- - - - -", "", ""),
     ],
 )
 def test_interrupted_move_comes_first(goal, owners, masters, nodes):
@@ -49,12 +49,12 @@ def test_interrupted_move_comes_first(goal, owners, masters, nodes):
 
 
 def test_api_server_of_kubeadm_always_has_its_own_member():
-    assert _plan.adopt(cluster("kkk kkk kkk")).parts["m1"] == ["control_plane", "etcd"]
-    assert _plan.rollback(cluster("ccc ccc ccc")).parts["m1"] == ["etcd", "control_plane"]
+    assert _plan.plan_adoption(cluster("kkk kkk kkk")).parts["m1"] == ["control_plane", "etcd"]
+    assert _plan.plan_rollback(cluster("ccc ccc ccc")).parts["m1"] == ["etcd", "control_plane"]
 
 
 def test_only_what_is_down_moves_without_a_guard():
-    plan = _plan.rollback(cluster("cck cmk cck", m3={"down": ["etcd"]}))
+    plan = _plan.plan_rollback(cluster("cck cmk cck", m3={"down": ["etcd"]}))
     assert (plan.masters, plan.down) == (["m3", "m2", "m1"], {"m1": [], "m2": [], "m3": ["etcd"]})
 
 
@@ -62,23 +62,23 @@ def test_only_what_is_down_moves_without_a_guard():
     ("owners", "surveys"), [("- - - -", True), ("kkk - kkk k", True), ("kkk kkk kkk k", True), ("mkk kkk kkk k", False)]
 )
 def test_cluster_is_surveyed_until_a_part_moves(owners, surveys):
-    assert _plan.adopt(cluster(owners)).needs_admission is surveys
+    assert _plan.plan_adoption(cluster(owners)).needs_admission is surveys
 
 
 @pytest.mark.parametrize(
     ("goal", "given", "words"),
     [
-        (_plan.adopt, cluster("kkk kkk kkk", absent=["w9"]), "lacks w9"),
-        (_plan.rollback, cluster("ccc ccc ccc", absent=["w9"]), "lacks w9"),
-        (_plan.adopt, cluster("+ + +"), "playbook site"),
-        (_plan.adopt, cluster("ccc ccc ccc", "finishing"), "playbook adopt_finish"),
-        (_plan.adopt, cluster("cck kkk kkk -"), "without a1"),
-        (_plan.adopt, cluster("kkk kkk kkk -", "returning"), "adopt_rollback"),
-        (_plan.rollback, cluster("ccc ccc ccc", "finishing"), "no way back"),
-        (_plan.rollback, cluster("+ + ccc", "adopted"), "no way back for m1, m2"),
-        (_plan.rollback, cluster("ccc ccc ccc", m2={"expired": ["/a.crt"]}), "/a.crt on m2"),
-        (_plan.rollback, cluster("ccc ccc ccc", m2={"missing": ["/a.toml"]}), "/a.toml on m2"),
-        (lambda given: _plan.finish(given, DRILLED), cluster("ccc ccc", "adopted", absent=["m3"]), "m3 would keep"),
+        (_plan.plan_adoption, cluster("kkk kkk kkk", absent=["w9"]), "lacks w9"),
+        (_plan.plan_rollback, cluster("ccc ccc ccc", absent=["w9"]), "lacks w9"),
+        (_plan.plan_adoption, cluster("+ + +"), "playbook site"),
+        (_plan.plan_adoption, cluster("ccc ccc ccc", "finishing"), "playbook adopt_finish"),
+        (_plan.plan_adoption, cluster("cck kkk kkk -"), "without a1"),
+        (_plan.plan_adoption, cluster("kkk kkk kkk -", "returning"), "adopt_rollback"),
+        (_plan.plan_rollback, cluster("ccc ccc ccc", "finishing"), "no way back"),
+        (_plan.plan_rollback, cluster("+ + ccc", "adopted"), "no way back for m1, m2"),
+        (_plan.plan_rollback, cluster("ccc ccc ccc", m2={"expired": ["/a.crt"]}), "/a.crt on m2"),
+        (_plan.plan_rollback, cluster("ccc ccc ccc", m2={"missing": ["/a.toml"]}), "/a.toml on m2"),
+        (lambda given: _plan.plan_finish(given, DRILLED), cluster("ccc ccc", "adopted", absent=["m3"]), "m3 would keep"),
     ],
 )
 def test_refusal(goal, given, words):
@@ -100,18 +100,18 @@ def test_refusal(goal, given, words):
 )
 def test_keys_stay_without_a_proven_backup(stage, records, words):
     with pytest.raises(_plan.AdoptionError, match=words):
-        _plan.finish(cluster("ccc ccc ccc c", stage), records)
+        _plan.plan_finish(cluster("ccc ccc ccc c", stage), records)
 
 
 def test_worker_neither_skips_the_drill_nor_names_what_is_deleted():
     with pytest.raises(_plan.AdoptionError, match="no backup"):
-        _plan.finish(cluster("ccc ccc ccc +", "adopted"), Document())
-    assert _plan.finish(cluster("ccc ccc ccc c", "adopted"), DRILLED).daemon_sets == ["of/m1"]
+        _plan.plan_finish(cluster("ccc ccc ccc +", "adopted"), Document())
+    assert _plan.plan_finish(cluster("ccc ccc ccc c", "adopted"), DRILLED).daemon_sets == ["of/m1"]
 
 
 def test_last_step_goes_on_without_a_lost_master_and_reaches_it_later():
-    assert _plan.finish(cluster("ccc ccc", "adopted", absent=["m3"], lost=["m3"]), DRILLED).recorded == ["m1", "m2"]
-    assert _plan.finish(cluster("+ + ccc", "adopted"), Document()).recorded == ["m3"]
+    assert _plan.plan_finish(cluster("ccc ccc", "adopted", absent=["m3"], lost=["m3"]), DRILLED).recorded == ["m1", "m2"]
+    assert _plan.plan_finish(cluster("+ + ccc", "adopted"), Document()).recorded == ["m3"]
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ def inventory(proposal, changes):
     variables = {
         host: {**own, **_settings.merge({name: own.get(name) for name in changes}, changes)} for host, own in proposal.variables.items()
     }
-    return _topology.topology(_inventory_check.inventory(proposal.cluster, variables)[0]), variables
+    return _topology.topology(_inventory_check.build_inventory(proposal.cluster, variables)[0]), variables
 
 
 def problems(changes, *edits):
@@ -20,7 +20,9 @@ def problems(changes, *edits):
     first = survey()
     topology, variables = inventory(first, changes)
     return " ".join(
-        _admission.problems(survey(*edits), topology=topology, hostvars=variables, template=lambda _: _dns.corefile(first.cluster))
+        _admission.find_problems(
+            survey(*edits), topology=topology, hostvars=variables, read_template=lambda _: _dns.get_corefile(first.cluster)
+        )
     )
 
 
@@ -78,5 +80,5 @@ def test_cluster_has_changed_since_the_survey(reason):
 @pytest.mark.parametrize("record", [None, [], "text", {}, {"node_address": 1}], ids=repr)
 def test_damaged_record_is_a_difference(record):
     topology, variables = inventory(survey(), {})
-    [sentence] = _fixed.differences(record, host="m1", topology=topology, variables=variables["m1"])
+    [sentence] = _fixed.find_differences(record, host="m1", topology=topology, variables=variables["m1"])
     assert "damaged" in sentence

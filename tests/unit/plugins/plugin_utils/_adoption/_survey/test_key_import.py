@@ -22,7 +22,7 @@ PASSPHRASE = "a passphrase of the tests"
 
 
 def keys(*edits, **files):
-    return _key_import.verified({**private_files(raw(*edits)), **files}, answers(*edits)["m1"])
+    return _key_import.load_keys({**private_files(raw(*edits)), **files}, answers(*edits)["m1"])
 
 
 def write(directory, found, passphrase=""):

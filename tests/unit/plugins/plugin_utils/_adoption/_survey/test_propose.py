@@ -13,7 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
     _report,
     _values,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import Differ, Need, Refuse
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import Difference, ManualSetting, Refusal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._templates import ROLES
 from tests.kubeadm_answers import (
     API,
@@ -44,7 +44,7 @@ def kubelet_flag(flag):
 
 def accepted(*edits, **given):
     proposal = survey(*edits, **given)
-    assert _report.sentences(proposal, Refuse) == []
+    assert _report.format_notes(proposal, Refusal) == []
     return proposal
 
 
@@ -63,7 +63,7 @@ def test_cluster_of_the_lab_gets_the_settings_of_the_lab_and_no_hardening():
         "masters_pod_security_level": "privileged",
     }
     assert found["addons_coredns"] is True
-    assert _admission.daemon_sets(proposal.cluster) == ["kube-system/kube-proxy", "kube-flannel/kube-flannel-ds"]
+    assert _admission.list_replaced_daemon_sets(proposal.cluster) == ["kube-system/kube-proxy", "kube-flannel/kube-flannel-ds"]
 
 
 POD_SECURITY = {"plugins": [{"name": "PodSecurity", "configuration": {"defaults": {"enforce": "restricted"}}}]}
@@ -122,7 +122,7 @@ CARRIED = {
 @pytest.mark.parametrize("case", CARRIED)
 def test_carried_over(case):
     edit, place, value = CARRIED[case]
-    assert _values.at(accepted(edit).variables, *place.split()) == value
+    assert _values.get_nested(accepted(edit).variables, *place.split()) == value
 
 
 REFUSED = {
@@ -188,7 +188,7 @@ REFUSED = {
 
 @pytest.mark.parametrize("reason", REFUSED)
 def test_refused(reason):
-    assert reason in "\n".join(_report.sentences(survey(REFUSED[reason]), Refuse))
+    assert reason in "\n".join(_report.format_notes(survey(REFUSED[reason]), Refusal))
 
 
 @pytest.mark.parametrize(
@@ -230,7 +230,7 @@ def test_serving_certificate_of_the_cluster_is_accepted():
 
 
 def test_consent_turns_the_outage_into_a_difference():
-    assert "the API is down" in " ".join(_report.sentences(accepted(change("api endpoint", ""), adopt_accept_downtime=True), Differ))
+    assert "the API is down" in " ".join(_report.format_notes(accepted(change("api endpoint", ""), adopt_accept_downtime=True), Difference))
 
 
 def test_untainted_master_is_a_worker_and_a_load_balancer_is_left_out():
@@ -241,7 +241,7 @@ def test_untainted_master_is_a_worker_and_a_load_balancer_is_left_out():
 def test_name_of_a_node_cannot_become_a_path():
     proposal = survey(change("api nodes", lambda nodes: {"../w1": nodes.pop("w1"), **nodes}), worker("system hostname", "../w1"))
     assert proposal.cluster is None
-    assert "another name" in _report.sentences(proposal, Refuse)[0]
+    assert "another name" in _report.format_notes(proposal, Refusal)[0]
 
 
 def test_secrets_are_in_no_answer_and_the_user_adds_them():
@@ -249,7 +249,7 @@ def test_secrets_are_in_no_answer_and_the_user_adds_them():
     edits = (containerd("", LOGIN), proxy, encrypting(), change(COREFILE, lambda text: f"{text}\n  aws_access_key id hunter2"))
     text = json.dumps(answers(*edits, static_pod(API, "--a-password=hunter2", container={"env": [{"name": "A", "value": "hunter2"}]})))
     assert not [secret for secret in ("hunter2", *(one["secret"] for one in BOX_KEYS)) if secret in text]
-    needs = {note.variable for note in accepted(*edits).notes if isinstance(note, Need)}
+    needs = {note.variable for note in accepted(*edits).notes if isinstance(note, ManualSetting)}
     assert needs == {"container_runtime_proxy", "container_runtime_registries"}
 
 
@@ -259,7 +259,7 @@ def test_error_of_a_damaged_file_does_not_quote_it():
 
 
 def test_limits_are_those_of_the_role():
-    assert _nodes.LIMITS.items() <= yaml.safe_load((ROLES / "node/vars/main.yml").read_text())["__node_sysctls"].items()
+    assert _nodes.SYSCTL_LIMITS.items() <= yaml.safe_load((ROLES / "node/vars/main.yml").read_text())["__node_sysctls"].items()
 
 
 def test_all_forms_of_flags():
