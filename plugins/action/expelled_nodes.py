@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module expelled_nodes. It signs test certificates for the users of the nodes, and reports what has to be rotated."""
+"""Action plugin of the module expelled_nodes.
+
+It signs test certificates for the users of the nodes, and reports what has to be rotated.
+"""
 
 from __future__ import annotations
 
@@ -25,42 +28,55 @@ class ActionModule(_api.ApiAction):
         names = [str(name) for name in arguments["names"]]
         try:
             identity = self.identity(task_vars)
-            users = _users(names, self.store(task_vars))
+            users = _issue_test_certificates(names, self.store(task_vars))
         except _authority.AuthorityError as error:
             return {"failed": True, "msg": str(error), "executions": 0}
+
         timeout = float(arguments.get("wait_timeout", 90))
-        sent = {**arguments, "identity": identity, "users": users}
-        result = self.poll(sent, task_vars=task_vars, timeout=timeout, merge=lambda _before, now: now)
+        module_arguments = {**arguments, "identity": identity, "users": users}
+        result = self.poll(module_arguments, task_vars=task_vars, timeout=timeout, merge=lambda _before, now: now)
         if result.get("failed"):
             return result
-        exposed = _exposure.ExposedSecrets(tuple(result.get("service_accounts") or ()), tuple(result.get("secrets") or ()))
+
+        service_accounts = tuple(result.get("service_accounts") or ())
+        secret_names = tuple(result.get("secrets") or ())
         topology = _cluster_topology.find(task_vars)
         masters = topology.get("masters", []) if topology else []
-        unreachable_masters = [name for name in masters if name not in arguments["servers"]]
-        return {
-            **result,
-            "report": _expulsion_report.report(
-                names,
-                kinds=_kinds(names, topology) if topology else set(),
-                exposed=exposed,
-                unreachable_masters=unreachable_masters,
-                has_pools=bool(topology and topology.get("pools")),
-            ),
-        }
+        report = _expulsion_report.build_report(
+            names,
+            kinds=_find_host_kinds(names, topology) if topology else set(),
+            exposed=_exposure.ExposedSecrets(service_accounts, secret_names),
+            unreachable_masters=[name for name in masters if name not in arguments["servers"]],
+            has_pools=bool(topology and topology.get("pools")),
+        )
+        return {**result, "report": report}
 
 
-def _users(names: Sequence[str], store: _authority.AuthorityStore) -> list[dict[str, str]]:
-    """A new certificate for each user that the nodes may have a certificate of."""
-    groups = {_authorization.FORMER_USER: "", **{user: group for name in names for user, group in _authorization.users(name).items()}}
-    found = []
-    for user, group in groups.items():
-        pair = store.issue(authority="kubernetes", common_name=user, organizations=[group] if group else [], minutes=_api.IDENTITY_MINUTES)
-        found.append({"name": user, "certificate": pair.certificate, "key": pair.key})
-    return found
+def _issue_test_certificates(names: Sequence[str], store: _authority.AuthorityStore) -> list[dict[str, str]]:
+    """Issue a short-lived certificate for each user whose certificate the nodes may have."""
+    group_by_user = {_authorization.LEGACY_PROXY_USER: ""}
+    for name in names:
+        group_by_user.update(_authorization.get_node_users(name))
+    users = []
+    for user, group in group_by_user.items():
+        pair = store.issue(
+            authority="kubernetes",
+            common_name=user,
+            organizations=[group] if group else [],
+            minutes=_api.IDENTITY_MINUTES,
+        )
+        users.append({"name": user, "certificate": pair.certificate, "key": pair.key})
+    return users
 
 
-def _kinds(names: Sequence[str], topology: Topology) -> set[str]:
-    """Roles of the hosts in the cluster. Includes hosts that are being removed."""
-    known = {**(topology.get("hosts") or {}), **(topology.get("leaving") or {})}
-    of_pools = topology.get("pools") and set(names).difference(map(node_name, known))
-    return {kind for host, one in known.items() if node_name(host) in names for kind in one["kinds"]} | ({"pool"} if of_pools else set())
+def _find_host_kinds(names: Sequence[str], topology: Topology) -> set[str]:
+    """Return the kinds of these nodes, also of leaving ones. A node that the inventory lacks may be in a pool."""
+    hosts = {**(topology.get("hosts") or {}), **(topology.get("leaving") or {})}
+    kinds: set[str] = set()
+    for name, host in hosts.items():
+        if node_name(name) in names:
+            kinds.update(host["kinds"])
+    unknown_nodes = set(names) - {node_name(name) for name in hosts}
+    if unknown_nodes and topology.get("pools"):
+        kinds.add("pool")
+    return kinds

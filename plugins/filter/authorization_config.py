@@ -43,7 +43,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion impo
 
 
 def authorization_config(_input: Collection[str], *, unreachable: str) -> dict[str, Any]:
-    return _authorization.authorization([str(name) for name in _input], unreachable=unreachable)
+    return _authorization.build_authorization_config([str(name) for name in _input], unreachable=unreachable)
 
 
 class FilterModule:

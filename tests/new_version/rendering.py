@@ -111,7 +111,7 @@ def _host(cluster: Cluster, name: str) -> Host:
 def _with_expelled_host(master: Host) -> Host:
     """The authorization configuration has a webhook only after an expulsion."""
     (unreachable,) = (path for path in master.files if path.endswith("/unreachable.kubeconfig"))
-    text = yaml.safe_dump(_authorization.authorization(["gone"], unreachable=unreachable))
+    text = yaml.safe_dump(_authorization.build_authorization_config(["gone"], unreachable=unreachable))
     return dataclasses.replace(master, files={**master.files, _authorization.PATH: text})
 
 

@@ -67,7 +67,7 @@ def find(variables: Mapping[str, Any], store: _authority.AuthorityStore, *, file
     masters = topology.get("masters", []) if topology else []
     observed = _observation.of_hosts(masters, hostvars, run=_observation.run_of(variables)).values()
     texts = [*files, *_of_witnesses(masters), *((one.get("contents") or {}).get(_authorization.PATH) or "" for one in observed)]
-    denied = [one for text in texts for one in _authorization.denials(text)]
+    denied = [one for text in texts for one in _authorization.parse_bans(text)]
     folder = str(topology.get("directory") or "") if topology else ""
     of_topology = _expulsion.parse("\n".join(topology.get("expelled", {}).values()) if topology else "")
     # Read again, because this run may have added lines since it made the topology.

@@ -289,7 +289,7 @@ def authorization_file(folder: Path, *, expelled: tuple[str, ...] = ()) -> Path:
     variables = yaml.safe_load((ROOT / "roles/masters/vars/main/policies.yml").read_text(encoding="utf-8"))
     unreachable.write_text(yaml.safe_dump(variables["__masters_unreachable"]), encoding="utf-8")
     new = folder / "authorization.new"
-    new.write_text(yaml.safe_dump(_authorization.authorization(expelled, unreachable=str(unreachable))), encoding="utf-8")
+    new.write_text(yaml.safe_dump(_authorization.build_authorization_config(expelled, unreachable=str(unreachable))), encoding="utf-8")
     return new.replace(path)
 
 

@@ -65,11 +65,11 @@ def reloads(cluster: harness.Cluster) -> dict[str, int]:
 def test_only_the_expelled_host_is_refused(cluster: harness.Cluster) -> None:
     assert reloads(cluster).get("failure", 0) == 0
     assert reloads(cluster)["success"] >= 1
-    refused = {**_authorization.users("x2"), _authorization.FORMER_USER: ""}
+    refused = {**_authorization.get_node_users("x2"), _authorization.LEGACY_PROXY_USER: ""}
     for user, group in refused.items():
         refused_client = client(cluster, user, group)
         assert {path: status(refused_client, path) for path in PATHS} == dict.fromkeys(PATHS, 500), user
-    for user, group in _authorization.users("x1").items():
+    for user, group in _authorization.get_node_users("x1").items():
         assert status(client(cluster, user, group)) == 200, user
     assert status(client(cluster, "x2")) == 200, "a user with the same name as the host was refused"
     metrics = cluster.client().text("/metrics")

@@ -77,11 +77,11 @@ def values(
 
 
 def test_new_master_copies_the_denials_of_a_master_outside_of_the_limit(tmp_path: Path) -> None:
-    config = _authorization.authorization(["w9"], unreachable=UNREACHABLE)
+    config = _authorization.build_authorization_config(["w9"], unreachable=UNREACHABLE)
     answers = [{"unreachable": True}, {"content": base64.b64encode(f"# {LINE}\n{yaml.safe_dump(config)}".encode()).decode()}]
     text = values(tmp_path, {"file": "__masters_authorization_file"}, __masters_read={"results": answers})["file"]
     assert yaml.safe_load(text) == config
-    assert [str(one) for one in _authorization.denials(text)] == [LINE]
+    assert [str(one) for one in _authorization.parse_bans(text)] == [LINE]
 
 
 def test_real_run_without_expelled_hosts_has_no_comment_and_assumes_nothing(tmp_path: Path) -> None:

@@ -24,7 +24,7 @@ def line(begin: int, end: int) -> str:
 
 
 def file(comment: str = "", host: str = "w2") -> str:
-    return f"# {comment}\n" * bool(comment) + yaml.safe_dump(_authorization.authorization([host], unreachable="/x"))
+    return f"# {comment}\n" * bool(comment) + yaml.safe_dump(_authorization.build_authorization_config([host], unreachable="/x"))
 
 
 @pytest.fixture

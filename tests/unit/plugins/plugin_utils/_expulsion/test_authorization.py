@@ -17,11 +17,11 @@ ROOT = Path(__file__).resolve().parents[5]
 
 
 def test_authorizers_without_expelled_hosts() -> None:
-    assert [one["type"] for one in _authorization.authorization([], unreachable="/x")["authorizers"]] == ["Node", "RBAC"]
+    assert [one["type"] for one in _authorization.build_authorization_config([], unreachable="/x")["authorizers"]] == ["Node", "RBAC"]
 
 
 def test_webhook_denies_expelled_hosts_before_other_authorizers() -> None:
-    first, *others = _authorization.authorization(["w3", "w2"], unreachable="/x")["authorizers"]
+    first, *others = _authorization.build_authorization_config(["w3", "w2"], unreachable="/x")["authorizers"]
     assert [one["type"] for one in others] == ["Node", "RBAC"]
     [condition] = first["webhook"]["matchConditions"]
     refused = json.loads(condition["expression"].removeprefix("request.user in ").partition(" && ")[0])
@@ -38,5 +38,5 @@ def test_all_users_of_an_expelled_node_are_denied(node: str) -> None:
         row for kind in ("node", "kube_proxy", "flannel_kubernetes", "network_policy") for row in table[kind] if "client" in row["usages"]
     ]
     signed = {jinja2.Template(row["common_name"]).render(__pki_self={"name": node}): row["organizations"] for row in own}
-    assert signed == {user: [group] for user, group in _authorization.users(node).items()}
+    assert signed == {user: [group] for user, group in _authorization.get_node_users(node).items()}
     assert max(map(len, signed)) <= 64

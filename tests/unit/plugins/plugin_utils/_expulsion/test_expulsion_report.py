@@ -23,7 +23,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion impo
     ],
 )
 def test_secrets_to_rotate(kinds: list[str], exposed: ExposedSecrets, words: list[str]) -> None:
-    result = _expulsion_report.to_rotate(kinds, exposed)
+    result = _expulsion_report.list_secrets_to_rotate(kinds, exposed)
     assert len(result) == len(words)
     assert [word for word, line in zip(words, result) if word not in line] == []
 
@@ -40,7 +40,7 @@ def test_secrets_to_rotate(kinds: list[str], exposed: ExposedSecrets, words: lis
     ],
 )
 def test_report(kinds: list[str], unreachable_masters: list[str], words: list[str]) -> None:
-    result = _expulsion_report.report(["w2"], kinds=kinds, exposed=ExposedSecrets(), unreachable_masters=unreachable_masters)
+    result = _expulsion_report.build_report(["w2"], kinds=kinds, exposed=ExposedSecrets(), unreachable_masters=unreachable_masters)
     assert len(result) == len(words)
     assert [word for word, line in zip(words, result) if word not in line] == []
 
@@ -56,11 +56,12 @@ def test_report(kinds: list[str], unreachable_masters: list[str], words: list[st
     ],
 )
 def test_report_names_the_credentials_of_the_log_shipper(kinds, has_pools, named):
-    lines = _expulsion_report.report(["w2"], kinds=kinds, exposed=ExposedSecrets(), unreachable_masters=[], has_pools=has_pools)
+    lines = _expulsion_report.build_report(["w2"], kinds=kinds, exposed=ExposedSecrets(), unreachable_masters=[], has_pools=has_pools)
     assert any("log_shipper_headers, log_shipper_tls" in line for line in lines) == named
 
 
 def test_report_warns_about_an_expelled_master() -> None:
     assert (
-        "controls the cluster" in _expulsion_report.report(["m3"], kinds=["master"], exposed=ExposedSecrets(), unreachable_masters=[])[-1]
+        "controls the cluster"
+        in _expulsion_report.build_report(["m3"], kinds=["master"], exposed=ExposedSecrets(), unreachable_masters=[])[-1]
     )
