@@ -21,6 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import Manifest, Source
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
 
 SOURCES = ("files", "objects", "relative_to", "templates", "text")
@@ -58,7 +59,8 @@ def is_applied(arguments: Mapping[str, Any], objects: Iterable[Mapping[str, Any]
 
 def _note(notes: _journal.Notes, objects: list[Manifest], *, reported: Iterable[Mapping[str, Any]], action: str) -> None:
     """Names come from the task. The master only says which objects differ, and may have added the default namespace."""
-    differing = {(one["kind"], one["name"], one["namespace"]) for one in reported if one["action"] != _manifests_plan.UNCHANGED}
+    actions = {(entry["kind"], entry["name"], entry["namespace"]): entry["action"] for entry in reported}
+    differing = {key for key in actions if actions[key] != _manifests_plan.UNCHANGED}
     named = [(_manifests_plan.identity(thing), thing) for thing in objects]
     chosen = [
         (name, thing)
@@ -66,8 +68,14 @@ def _note(notes: _journal.Notes, objects: list[Manifest], *, reported: Iterable[
         if differing & {(name.kind, name.name, namespace) for namespace in (name.namespace, "", name.namespace or "default")}
     ]
     for name, thing in chosen or named:
+        is_replaced = actions.get((name.kind, name.name, name.namespace)) == _manifests_plan.REPLACE
         notes.add(
-            kind="object", name=str(name), action=action, content=thing, details=[thing.file] if thing.file else (), host=_journal.CLUSTER
+            kind="object",
+            name=str(name),
+            action="replace" if is_replaced else action,
+            content=thing,
+            details=[thing.file] if thing.file else (),
+            host=_journal.CLUSTER,
         )
 
 
@@ -109,6 +117,9 @@ class ActionModule(_api.ApiAction):
             return {**_manifests_plan.report(steps), "msg": f"There is no cluster yet: {error}", "waiting": [], "executions": 0}
         hidden = {"identity": identity, "documents": json.dumps(objects)}
         given = {key: value for key, value in self.public_arguments().items() if key not in SOURCES}
+        if given.get("replace"):
+            # Only site and upgrade have a name. An adoption, for example, must not delete what kubeadm has created.
+            given["replace"] = bool(_run_plan.current().cluster.playbook.name)
         timeout = float(arguments.get("wait_timeout", 300))
         merge = _api.merge_wait_status
         return self.poll({**given, **hidden}, task_vars=task_vars, timeout=timeout, merge=merge)

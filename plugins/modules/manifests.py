@@ -102,6 +102,12 @@ options:
       - Internal. Whether a Deployment or DaemonSet may lack one pod for each node that no longer reports. The module then warns.
     type: bool
     default: false
+  replace:
+    description:
+      - Internal. Whether the playbooks C(site) and C(upgrade) delete an object whose immutable field differs, and create it again.
+      - The action of such an object is V(replaced).
+    type: bool
+    default: false
   documents:
     description:
       - All objects from O(objects), O(templates), O(text) and O(files). Set by the action plugin.
@@ -176,6 +182,7 @@ executions:
 
 import functools
 import json
+import socket
 import time
 from collections.abc import Collection, Mapping
 from typing import Any, Optional
@@ -188,6 +195,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     _object_record,
     _object_text,
     _readiness,
+    _replacement,
 )
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
@@ -206,6 +214,7 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     "after_changes": {"type": "bool", "default": False},
     "shared": {"type": "list", "elements": "str", "default": []},
     "lost_nodes": {"type": "bool", "default": False},
+    "replace": {"type": "bool", "default": False},
     # Some objects can be secret, so none of them is logged.
     "documents": {"type": "json", "no_log": True},
 }
@@ -223,12 +232,20 @@ class Manifests:
     """Objects in a cluster."""
 
     def __init__(
-        self, client: _client.Client, *, manager: str, objects: list[dict[str, Any]], shared: Collection[str] = (), lost_nodes: bool = False
+        self,
+        client: _client.Client,
+        *,
+        manager: str,
+        objects: list[dict[str, Any]],
+        shared: Collection[str] = (),
+        lost_nodes: bool = False,
+        replace: bool = False,
     ) -> None:
         self._client = client
         self._shared, self._lost_nodes = shared, lost_nodes
         self.warnings: dict[_manifests_plan.Identity, str] = {}
         self._manager = manager
+        self._replace = replace
         self._objects = _manifests_plan.in_order(map(_manifests_plan.without_origin, _manifests_plan.checked(objects)))
         self._defined = _manifests_plan.defined_kinds(self._objects)
         self._live: dict[_manifests_plan.Identity, Mapping[str, Any]] = {}
@@ -316,8 +333,37 @@ class Manifests:
                 if name.name in self._shared and not _manifests_plan.owned_fields(live, self._manager):
                     self.warnings[name] = "somebody else has installed it, so it stays as it is."
                     return _manifests_plan.ObjectStep(name, _manifests_plan.UNCHANGED)
-            result = self._dry_run(name, wanted)
+            try:
+                result = self._dry_run(name, wanted)
+            except _client.KubernetesError as error:
+                if live is None or not _replacement.find_stuck_fields(error, kind=name.kind):
+                    raise
+                return self._plan_replacement(wanted, live=live, refusal=error)
         return _manifests_plan.plan_present(wanted, live=live, result=result, manager=self._manager)
+
+    def _plan_replacement(
+        self, wanted: Mapping[str, Any], *, live: Mapping[str, Any], refusal: _client.KubernetesError
+    ) -> _manifests_plan.ObjectStep:
+        name = _manifests_plan.identity(wanted)
+        fields = ", ".join(_replacement.find_stuck_fields(refusal, kind=name.kind))
+        problem = f"an update cannot set {fields}: {refusal}."
+        if not self._replace or not self._was_applied_before:
+            raise _client.KubernetesError(f"{problem} {_replacement.advise(name)}")
+        resource = self._resource(name.api_version, name.kind)
+        if obstacle := _replacement.find_obstacle(self._client, resource, wanted=wanted, live=live):
+            raise _client.KubernetesError(f"{problem} It is not replaced, because {obstacle}. Resolve that, and run again.")
+        self.warnings[name] = f"an update cannot set {fields}, so the object has to be replaced."
+        return _manifests_plan.plan_replacement(wanted, live=live)
+
+    @functools.cached_property
+    def _was_applied_before(self) -> bool:
+        """If the field manager has none of the objects, somebody else has installed the same software."""
+        for wanted in self._objects:
+            if self._client.resource(wanted["apiVersion"], wanted["kind"]):
+                live = self._client.get(self._path(_manifests_plan.identity(self._located(wanted))))
+                if live and _manifests_plan.owned_fields(live, self._manager):
+                    return True
+        return False
 
     def _dry_run(self, name: _manifests_plan.Identity, wanted: Mapping[str, Any]) -> Optional[dict[str, Any]]:
         try:
@@ -332,6 +378,9 @@ class Manifests:
         if step.wanted is None:
             self._client.delete(path)
             return
+        if step.action == _manifests_plan.REPLACE:
+            copy = _replacement.delete_with_copy(self._client, path, self._live[step.identity])
+            self.warnings[step.identity] += f" The former one is in {copy} on {socket.gethostname()}."
         self._live[step.identity] = self._client.apply(path, step.wanted, manager=self._manager)
         if step.identity.kind == "CustomResourceDefinition":
             self._wait_served(path, step.wanted)
@@ -393,7 +442,12 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     client = _client.client_of(parameters)
     present = parameters["state"] == "present"
     manifests = Manifests(
-        client, manager=parameters["field_manager"], objects=objects, shared=parameters["shared"], lost_nodes=parameters["lost_nodes"]
+        client,
+        manager=parameters["field_manager"],
+        objects=objects,
+        shared=parameters["shared"],
+        lost_nodes=parameters["lost_nodes"],
+        replace=parameters["replace"],
     )
     if check_mode and not client.reachable():
         steps = _manifests_plan.plan_without_server(objects, present=present)
@@ -423,7 +477,7 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    with module.failing_on(_client.KubernetesError, _manifests_plan.ManifestError):
+    with module.failing_on(_client.KubernetesError, _host.HostError, _manifests_plan.ManifestError):
         result = run(module.params, check_mode=module.check_mode)
     for warning in result.pop("warnings", []):
         module.warn(warning)

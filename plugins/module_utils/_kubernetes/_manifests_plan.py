@@ -43,6 +43,7 @@ _LAST = ("APIService", "ValidatingWebhookConfiguration", "MutatingWebhookConfigu
 SERVER_METADATA = ("managedFields", "resourceVersion", "generation", "uid", "creationTimestamp", "selfLink", "deletionTimestamp")
 
 CREATE, UPDATE, DELETE, UNCHANGED = "created", "updated", "deleted", "unchanged"
+REPLACE = "replaced"
 
 
 class ManifestError(Exception):
@@ -73,7 +74,7 @@ class ObjectStep:
 
     Attributes:
         identity: its key.
-        action: C(created), C(updated), C(deleted) or C(unchanged).
+        action: C(created), C(updated), C(replaced), C(deleted) or C(unchanged).
         wanted: the object to send; None if nothing is sent.
         before: the current object without metadata of the server; None if it does not exist.
         after: the object afterwards; None if it will not exist.
@@ -156,6 +157,11 @@ def plan_present(
     # The ownership of fields matters too: a later apply removes a field only if this manager owns it.
     same = before == after and owned_fields(live, manager) == owned_fields(result, manager)
     return ObjectStep(name, UNCHANGED if same else UPDATE, wanted=wanted, before=before, after=after)
+
+
+def plan_replacement(wanted: Mapping[str, Any], *, live: Mapping[str, Any]) -> ObjectStep:
+    """Plan to delete an object and to create it again."""
+    return ObjectStep(identity(wanted), REPLACE, wanted=wanted, before=essence(live), after=essence(wanted))
 
 
 def plan_absent(name: Identity, *, live: Optional[Mapping[str, Any]]) -> ObjectStep:

@@ -82,7 +82,8 @@ class Cluster:
     def _install_objects(self, row: Addon, objects: list[Manifest]) -> bool:
         # Masters have always known the objects of CoreDNS under the second name.
         record = f"addon {row.name}" if row.is_recorded else "addons"
-        if (changed := self.apply(objects, row=row, record=record, lost_nodes=row.is_recorded)) and row.manifests:
+        changed = self.apply(objects, row=row, record=record, lost_nodes=row.is_recorded, replace=bool(row.template))
+        if changed and row.manifests:
             self._changed[record] = objects
         return changed
 

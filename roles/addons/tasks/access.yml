@@ -7,3 +7,4 @@
     templates: ["{{ addons_access_template }}"]
     objects: "{{ cluster_topology | quorate.kubernetes.standalone_access }}"
     record: access
+    replace: true

@@ -7,6 +7,7 @@
     pki_passphrase: "{{ pools_pki_passphrase }}"
     templates: ["{{ pools_access_template }}"]
     record: pool_access
+    replace: true
 
 - name: Publish what new machines get
   quorate.kubernetes.pool_definitions:
