@@ -15,7 +15,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions im
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _damage_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _progress, _restarts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure, _progress, _restarts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _runtime_rebuild
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
 
 
@@ -43,6 +44,15 @@ def _note(
                 downtime=downtimes.get(one.name, ()) if action == _plan.RESTART else (),
                 serves=serves,
             )
+
+
+def _advise(failure: Mapping[str, Any], host: str, task_vars: Mapping[str, Any]) -> str:
+    """The way out, if a component has failed because its data is damaged."""
+    component = str(failure.get("component"))
+    journal = str(failure.get("journal"))
+    inventory = _failure.inventory_options(task_vars.get("ansible_inventory_sources") or [])
+    for_etcd = _damage_plan.after_failed_start(component, host, journal)
+    return for_etcd or _runtime_rebuild.advise(component, host=host, journal=journal, inventory=inventory)
 
 
 class ActionModule(_host_action.HostAction):
@@ -88,9 +98,7 @@ class ActionModule(_host_action.HostAction):
         arguments = _options.Components.for_module(self._task.args)
         result: dict[str, Any] = self._execute_module("quorate.kubernetes.components", module_args=arguments, task_vars=task_vars)
         failure = result.get("failure")
-        if isinstance(failure, Mapping) and (
-            advice := _damage_plan.after_failed_start(str(failure.get("component")), host, str(failure.get("journal")))
-        ):
+        if isinstance(failure, Mapping) and (advice := _advise(failure, host, task_vars)):
             result.update(msg=f"{result.get('msg')}\n{advice}", failure={**failure, "advice": advice})
         actions, reasons = _progress.parse_actions(result.get("actions"), components), _progress.parse_reasons(result.get("reasons"), components)
         before, returned = _observation.current(task_vars), _observation.returned(result)

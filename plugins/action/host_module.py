@@ -23,5 +23,7 @@ class ActionModule(_host_action.HostAction):
                 self.notes.add(kind="etcd", name=module, action="set", content=self._task.args, details=details, host=_journal.CLUSTER)
             elif module == "host_reset" and self._task.args.get("pods_only"):
                 self.notes.add(kind="node", name="pods", action="end_pods")
+                if self._task.args.get("rebuild_runtime"):
+                    self.notes.add(kind="node", name="container runtime", action="rebuild")
                 result = _observation.with_updated_facts(result, task_vars)
         return _results.with_former_names(self._task.action, result)

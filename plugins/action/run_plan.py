@@ -12,6 +12,7 @@ from typing import Any, ClassVar
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _alike
@@ -19,7 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan, _runtime_rebuild
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import (
     _decide,
     _host_plans,
@@ -68,10 +69,12 @@ class Planner:
         playbook = plan.cluster.playbook
         nodes = {name: observations[name] for name in survey.nodes} if playbook.renews_pods else {}
         renewing = _host_plans.select_nodes_to_renew(self._hostvars, nodes, drain=playbook.drains)
+        rebuilding = self._read_nodes_to_rebuild(observations)
         survey = dataclasses.replace(
             survey,
             renew_pods=renewing,
-            maybe_unchanged=[name for name in survey.maybe_unchanged if name not in renewing],
+            rebuild_runtime=rebuilding,
+            maybe_unchanged=[name for name in survey.maybe_unchanged if name not in renewing and name not in rebuilding],
             number=plan.survey.number + 1,
             absent=sorted(_run_plan.get_lost_hosts(self._task_vars).intersection(plan.cluster.hosts)),
             members_to_check=[] if playbook.keeps_etcd or playbook.replaces_etcd else survey.members_to_compare,
@@ -89,6 +92,15 @@ class Planner:
             decided=decided,
         )
 
+    def _read_nodes_to_rebuild(self, observations: Mapping[str, Observation]) -> list[str]:
+        named = _runtime_rebuild.read_names(self._task_vars)
+        if absent := set(named).difference(observations):
+            raise _base.Refused(
+                f"Nothing was changed. {_runtime_rebuild.VARIABLE} has {show_hosts(absent)}, which the run has not reached. "
+                "Check --limit and the connection."
+            )
+        return named
+
     def _identify(self, observations: Mapping[str, Observation]) -> Mapping[str, str]:
         """Find the addresses that the topology lacks.
 
@@ -105,6 +117,7 @@ class Planner:
     def unchanged(self, plan: _model.Plan) -> _model.Plan:
         """Compare the workers that are alike all at once, and spare the unchanged ones further comparisons."""
         candidates = set(plan.cluster.only_workers).difference(plan.survey.other_version, plan.survey.renew_pods)
+        candidates.difference_update(plan.survey.rebuild_runtime)
         workers = [name for name in plan.survey.nodes_to_compare if name in candidates]
         unchanged = _alike.unchanged(self._action, self._task_vars, hosts=workers)
         return dataclasses.replace(plan, survey=_decide.without_unchanged(plan.survey, unchanged))
@@ -142,6 +155,8 @@ class Planner:
             plans[name] = _host_plans.build_plan(results, observation, kinds=self._topology["hosts"][name]["kinds"])
             if name in renewing:
                 plans[name] = _host_plans.with_new_pods(plans[name], observation)
+            if name in plan.survey.rebuild_runtime:
+                plans[name] = _runtime_rebuild.add_to(plans[name])
             if _host_plans.ETCD in results and results[_host_plans.ETCD]["also"]["store_network"]:
                 store_network.append(name)
         drain = self._arguments["drain"] or plan.cluster.playbook.drains

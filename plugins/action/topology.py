@@ -39,6 +39,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _r
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _inventory_check
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _inventory_records, _memory, _scale_record, _version_record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _remote_state
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _runtime_rebuild
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model, _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import (
     _authority_check,
@@ -163,6 +164,9 @@ class ActionModule(_base.LocalAction):
             *problems(inventory),
             *_flag_checks.problems(inventory),
             *_cloud_names.problems(inventory),
+            *_runtime_rebuild.check(
+                variables.values(), nodes=inventory.nodes, extra=_ansible.extra_names(task_vars["hostvars"]), playbook=playbook.name
+            ),
             *_other_tools.problems(inventory, found=read.of_other_tools, given=settings.given),
         ]
         check = functools.partial(

@@ -32,6 +32,11 @@ _ERROR = r"^E\d{4} |^error: |level=(error|ERROR)"
 _ENDING = r"^\S+\.service: (Main process exited|Failed with result|.* timed out|Start request repeated)"
 _TRACE = r"goroutine \d+ .*\]:$"
 
+OF_THE_HOST = (
+    r"permission denied|not permitted|no space left|quota exceeded|read-only file|input/output error|(allocate|out of) memory|too many open"
+)
+"""Errors that are no sign of damaged data, because new data would fail in the same way."""
+
 
 def readable(line: str) -> str:
     """A line of a JSON log as its level, message and error. Other lines stay as they are."""

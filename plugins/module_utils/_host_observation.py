@@ -213,6 +213,20 @@ class PodNetwork(_PodNetwork, total=False):
     tunnel: Tunnel  # only for the playbook status
 
 
+class Lookup(TypedDict):
+    """Why a query gets no right answer; empty if it gets one."""
+
+    udp: str
+    tcp: str
+
+
+class Dns(TypedDict):
+    servers: list[str]  # those that kubelet gives pods
+    name: str  # what was looked up
+    host: Lookup | None  # None if the host has no route to the servers
+    pods: Lookup | None  # the best result of a few pods; None without pods
+
+
 class NodeMetadata(TypedDict):
     name: str
     labels: dict[str, str] | None
@@ -259,7 +273,7 @@ class Addons(TypedDict):
 
 
 class Sections(TypedDict, total=False):
-    """The module host_facts returns all but the last six. A module that changes a host returns what it has changed, and its action merges that in."""
+    """The module host_facts returns all up to C(reboot). A module that changes a host returns what it has changed, and its action merges that in."""
 
     platform: Platform
     compressions: list[str]  # how data for the host may be compressed
@@ -281,12 +295,14 @@ class Sections(TypedDict, total=False):
     objects: dict[str, str | None] | None  # digests of what this master has applied, each None if the API has something else
     reboot: Reboot | None  # None in most playbooks
     addons: Addons  # only on request, and if the API answers
+    dns: Dns  # only on request
     etcd_events: EtcdEvents  # only on members of the etcd for Events
     network: Network  # only on request
     outdated_pods: dict[
         str, list[str]
     ]  # only on nodes: what pods "still" do that only new pods end, each with the pods whose names are known
     overrides: dict[str, Overrides]  # by component; only if there are any
+    runtime_damage: dict[str, str]  # the line of its journal, for each container runtime with damaged data; only if there is one
     restarts: dict[str, Restart]  # what this run has restarted
 
 

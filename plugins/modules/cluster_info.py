@@ -39,6 +39,11 @@ options:
     elements: str
     choices: [nodes, leaders, risks, addons]
     default: [nodes, leaders, risks]
+  dns_address:
+    description:
+      - Internal. The address that the Service C(kube-dns) should have.
+    type: str
+    default: ''
   etcd_endpoints:
     description:
       - Client URLs of the etcd members, to read the state of etcd too.
@@ -153,6 +158,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms impor
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_kubernetes_client.API_OPTIONS,
     "cluster_domain": {"type": "str", "default": ""},
+    "dns_address": {"type": "str", "default": ""},
     "etcd_endpoints": {"type": "list", "elements": "str", "default": []},
     "gather": {
         "type": "list",
@@ -308,7 +314,11 @@ def run(parameters: Mapping[str, Any]) -> dict[str, Any]:
     if parameters["symptoms"]:
         ready = {name: url for name, url in parameters["servers"].items() if not result["servers"][name]["cause"]}
         source = _reader.Source(ready, context=context)
-        answers = _observe.answers(source, domain=parameters["cluster_domain"], nodes=cluster.nodes) if ready else {}
+        answers = (
+            _observe.answers(source, domain=parameters["cluster_domain"], nodes=cluster.nodes, dns_address=parameters["dns_address"])
+            if ready
+            else {}
+        )
         result["symptoms"] = {question: dataclasses.asdict(answer) for question, answer in answers.items()}
     return {**result, "unread": cluster.unread}
 

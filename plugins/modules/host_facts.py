@@ -143,6 +143,10 @@ options:
     description:
       - Directory in which the etcd member saves snapshots by a timer. The module then returns the name of the newest one.
     type: path
+  probe_dns:
+    description:
+      - Internal. The address of the Service C(kubernetes). A node then looks up its name as pods do.
+    type: str
   purpose:
     description:
       - Derives the options that are not given from the fact C(cluster_topology), as the playbooks need them to change a cluster, or for its status.
@@ -278,6 +282,16 @@ ansible_facts:
           returned: on nodes
           type: dict
           sample: {use runc 1.5.1 instead of 1.5.2: [shop/web-0]}
+        dns:
+          description:
+            - Internal. The DNS servers of pods, and whether they answer the host and its pods.
+          returned: with O(probe_dns), if kubelet runs
+          type: dict
+        runtime_damage:
+          description:
+            - Internal. For each container runtime with damaged data, the line of its journal that shows it.
+          returned: if there is one
+          type: dict
         overrides:
           description:
             - For each component, the files and processes of others that override its unit or single settings. It has no values, only digests.
@@ -352,12 +366,19 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _observe as _addons_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _installed, _outdated_pods, _overrides, _reboot_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import (
+    _installed,
+    _outdated_pods,
+    _overrides,
+    _reboot_observe,
+    _runtime_damage,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe as _components_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _observe as _etcd_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities, _files, _host, _platform, _system
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _network_observe, _pod_network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _observe as _kubernetes_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _pod_dns
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _observe as _pki_observe
 
 if TYPE_CHECKING:
@@ -368,6 +389,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "features": {"type": "list", "elements": "str", "default": []},
     "modules": {"type": "list", "elements": "str", "default": []},
     "programs_directory": {"type": "path"},
+    "probe_dns": {"type": "str"},
     "probe_network": {"type": "bool", "default": False},
     "services": {"type": "list", "elements": "str", "default": []},
     "probes": {"type": "list", "elements": "path", "default": []},
@@ -439,6 +461,10 @@ def observe(params: dict[str, Any]) -> Report:
         observation["overrides"] = overrides
     if "kubelet" in records:
         observation["outdated_pods"] = _outdated_pods.observe(params["runtime_versions"])
+    if damage := _runtime_damage.observe(installed.components):
+        observation["runtime_damage"] = damage
+    if params["probe_dns"] and "kubelet" in records and (dns := _pod_dns.observe(expected=params["probe_dns"])):
+        observation["dns"] = dns
     if params["network"]:
         observation["network"] = _network_observe.observe(params["network"], components=records)
     digests.save()

@@ -39,6 +39,11 @@ options:
       - This is for a change of the container runtime or the subnet, and for outdated pods. Drain the node before.
     type: bool
     default: false
+  rebuild_runtime:
+    description:
+      - Internal. With O(pods_only), also move the images, containers and databases of the container runtime aside.
+    type: bool
+    default: false
   runtime_directories:
     description:
       - Directories with data of pods and containers. Everything mounted inside is unmounted, then they are deleted.
@@ -131,6 +136,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "delete_data": {"type": "bool", "default": False},
     "grace_period": {"type": "float", "default": 10},
     "pods_only": {"type": "bool", "default": False},
+    "rebuild_runtime": {"type": "bool", "default": False},
     "runtime_directories": {"type": "list", "elements": "path", "default": list(_reset_plan.RUNTIME_DIRECTORIES)},
     "storage_directory": {"type": "path"},
     "volume_paths": {"type": "list", "elements": "str", "default": []},

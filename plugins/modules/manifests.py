@@ -346,13 +346,13 @@ class Manifests:
     ) -> _manifests_plan.ObjectStep:
         name = _manifests_plan.identity(wanted)
         fields = ", ".join(_replacement.find_stuck_fields(refusal, kind=name.kind))
-        problem = f"an update cannot set {fields}: {refusal}."
+        problem = f"no update can change {fields}: {refusal}."
         if not self._replace or not self._was_applied_before:
             raise _client.KubernetesError(f"{problem} {_replacement.advise(name)}")
         resource = self._resource(name.api_version, name.kind)
         if obstacle := _replacement.find_obstacle(self._client, resource, wanted=wanted, live=live):
             raise _client.KubernetesError(f"{problem} It is not replaced, because {obstacle}. Resolve that, and run again.")
-        self.warnings[name] = f"an update cannot set {fields}, so the object has to be replaced."
+        self.warnings[name] = f"no update can change {fields}, so the object has to be replaced."
         return _manifests_plan.plan_replacement(wanted, live=live)
 
     @functools.cached_property

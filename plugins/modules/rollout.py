@@ -75,6 +75,7 @@ steps:
     renumbers: {description: Why the pods of the node need new addresses. That ends all pods too, type: str, returned: always}
     replaces_runtime: {description: Whether another container runtime replaces that of the node. That ends all pods, type: bool, returned: always}
     outdated_pods: {description: Internal. Why the step replaces the pods of the node, type: list, elements: str, returned: always}
+    rebuilds_runtime: {description: Internal. Whether the container runtime starts again without its data, type: bool, returned: always}
     ends_pods: {description: Internal. Whether all pods of the node are ended for any of these reasons, type: bool, returned: always}
     text: {description: The step in words. Do not parse it, type: str, returned: always}
 node_batches:

@@ -31,10 +31,6 @@ _DAMAGED = "|".join(
         r"cannot use none as id|nil pointer dereference \(in \S+/etcdserver\.bootstrap\)",
     )
 )
-# New data would fail in the same way.
-_OF_THE_HOST = (
-    r"permission denied|not permitted|no space left|quota exceeded|read-only file|input/output error|(allocate|out of) memory|too many open"
-)
 
 MISSING_LOG = "its write-ahead log is missing"
 
@@ -42,7 +38,7 @@ MISSING_LOG = "its write-ahead log is missing"
 def among(causes: Iterable[str]) -> str:
     """The first cause of a failed start that shows damaged data; empty if there is none."""
     found = list(causes)
-    if any(re.search(_OF_THE_HOST, line) for line in found):
+    if any(re.search(_failure_cause.OF_THE_HOST, line) for line in found):
         return ""
     return next((line for line in found if re.search(_DAMAGED, line)), "")
 

@@ -317,7 +317,7 @@ def back_up(path: str) -> str | None:
 
 
 def _back_up_beside(path: str) -> str:
-    target = _backup_path(path, folder=os.path.dirname(path))
+    target = backup_path(path, folder=os.path.dirname(path))
     try:
         os.rename(path, target)
     except OSError as error:
@@ -330,7 +330,7 @@ def _back_up_beside(path: str) -> str:
 
 
 def _back_up_content(path: str) -> str:
-    target = _backup_path(path, folder=path)
+    target = backup_path(path, folder=path)
     os.mkdir(target, 0o700)
     for name in data_in(path):
         os.rename(os.path.join(path, name), os.path.join(target, name))
@@ -343,7 +343,7 @@ def time_stamp(now: float | None = None) -> str:
     return time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(now))
 
 
-def _backup_path(path: str, *, folder: str) -> str:
+def backup_path(path: str, *, folder: str) -> str:
     target = first = os.path.join(folder, f"{os.path.basename(path)}.backup-{time_stamp()}")
     number = 0
     while os.path.lexists(target):

@@ -31,6 +31,11 @@ def stop(unit: str) -> None:
             raise _host.HostError(f"{unit} still runs, although it was killed. Restart the host and run again.")
 
 
+def kill_leftovers(unit: str) -> None:
+    """Kill the processes that have outlived a stopped unit. systemctl fails if there are none."""
+    _host.run(["systemctl", "kill", "--signal", "KILL", unit], check=False)
+
+
 def terminate_pod_processes(grace: float) -> None:
     """Terminate the processes of pods, and kill those that do not end in time."""
     for signal_number, seconds in ((signal.SIGTERM, grace), (signal.SIGKILL, GONE_SECONDS)):
@@ -164,6 +169,7 @@ def remove_locks() -> None:
 
 
 REMOVALS: Mapping[str, Callable[[str], str | None]] = {
+    "kill what is left of": kill_leftovers,
     "remove": _files.remove_file,
     "remove cgroup": remove_cgroup,
     "remove directory": remove_directory,
@@ -173,6 +179,7 @@ REMOVALS: Mapping[str, Callable[[str], str | None]] = {
     "remove rules": remove_rules,
     "remove table": lambda table: _run("nft", "delete", "table", *table.split()),
     "remove user": remove_user,
+    "stop": stop,
     "unmount": unmount,
 }
 """The function for each verb of a step that removes something. It may return a warning about something that stays."""

@@ -198,6 +198,20 @@ def plan_pods(observed: Observed) -> list[ResetStep]:
     ]
 
 
+def plan_rebuild(observed: Observed, *, directories: Iterable[str], mounts: Sequence[str]) -> list[ResetStep]:
+    """Steps after which the container runtime starts without data. C(mounts) are those inside its data, so volumes stay mounted."""
+    # Once it is stopped, container-images imports the archives again with the next start of the node.
+    units = [unit for unit in observed.units if unit.own and unit.name in (*NODE_COMPONENTS, "container-images")]
+    return [
+        *(ResetStep("stop", unit.service) for unit in sorted(units, key=stop_rank) if unit.running),
+        *_remove_pod_remains(dataclasses.replace(observed.runtime, mounts=tuple(mounts))),
+        # A Docker that has crashed leaves its containerd running, with the old database open.
+        *(ResetStep("kill what is left of", unit.service) for unit in units if unit.name in RUNTIMES),
+        *(ResetStep("clear", path) for path in observed.runtime.directories if path in (NETWORK_DATA, SUBNET_DATA)),
+        *(ResetStep("move aside the runtime data in", directory) for directory in directories),
+    ]
+
+
 def foreign(observed: Observed) -> dict[str, list[str]]:
     """For each directory of the collection, the names that do not belong to the collection. They stay."""
     gone = {*_removed_paths(observed, delete_data=True), *observed.entries}

@@ -13,6 +13,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 A, TXT = 1, 16
+PORT = 53
 SECONDS = 3.0
 CODES = {2: "SERVFAIL", 3: "NXDOMAIN", 5: "REFUSED"}
 

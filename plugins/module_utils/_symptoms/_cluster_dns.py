@@ -1,19 +1,28 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: asks each DNS server of the cluster for the newest Service, which one that has lost the API does not know."""
+"""Private to quorate.kubernetes: checks the Service for DNS, and asks each server for the newest Service, which one that has lost the API does not know."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _reader
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import SILENT, Symptom, called, field, seconds_of
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
+    OTHER_ADDRESS,
+    SILENT,
+    Symptom,
+    Thing,
+    called,
+    field,
+    seconds_of,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, Look
 
 NAMESPACE, SERVICE = "kube-system", "kube-dns"
+SUBJECT = f"the Service {SERVICE}"
 CACHE_SECONDS = 35
 """CoreDNS may keep an answer for 30 s."""
 MOST_SERVERS = 50
@@ -24,13 +33,15 @@ def dns(look: Look) -> Iterator[Symptom]:
     """The subject is the Service or a pod. A silent pod is not serious while another one answers, because resolvers try again."""
     if not look.domain:
         return
-    if look.get(_reader.SERVICES, name=SERVICE, namespace=NAMESPACE) is None:
-        yield Symptom(f"the Service {SERVICE}", "does not exist", is_serious=True)
+    service = look.get(_reader.SERVICES, name=SERVICE, namespace=NAMESPACE)
+    if service is None:
+        yield Symptom(SUBJECT, "does not exist", is_serious=True)
         return
     slices = look.objects(_reader.endpoint_slices([SERVICE]))
-    servers = _dns.servers(one for one in slices if one["metadata"]["namespace"] == NAMESPACE and one["addressType"] == "IPv4")
+    slices = [entry for entry in slices if entry["metadata"]["namespace"] == NAMESPACE and entry["addressType"] == "IPv4"]
+    yield from _check_service(service["spec"], slices, address=look.dns_address)
+    servers = _dns.servers(slices)
     if not servers:
-        yield Symptom(f"the Service {SERVICE}", "has no ready endpoint", True, "service", NAMESPACE, SERVICE)
         return
     known = [
         (created, called(one), one)
@@ -55,3 +66,23 @@ def dns(look: Look) -> Iterator[Symptom]:
         elif problem:
             cause = SILENT if problem == "no answer" else f"{SILENT} ({problem})"
             yield Symptom(server.pod, cause, is_down, "pod", NAMESPACE, server.pod, server.node)
+
+
+def _check_service(spec: Thing, slices: Sequence[Thing], *, address: str) -> Iterator[Symptom]:
+    """What is wrong between the address and the endpoints. A symptom without an object is repaired by the playbook site."""
+    if address and spec.get("clusterIP") != address:
+        cause = f"{OTHER_ADDRESS} {address}, which pods ask: its clusterIP is {spec.get('clusterIP') or 'not set'}"
+        yield Symptom(SUBJECT, cause, is_serious=True)
+    ports = {port["protocol"]: port for port in spec.get("ports") or [] if port["port"] == _dns.PORT}
+    if "UDP" not in ports:
+        yield Symptom(SUBJECT, f"has no UDP port {_dns.PORT}", is_serious=True)
+    elif not any(entry.get("endpoints") for entry in slices):
+        selector = ",".join(f"{key}={value}" for key, value in sorted((spec.get("selector") or {}).items()))
+        reason = f"no running pod matches its selector {selector}" if selector else "it has no selector"
+        yield Symptom(SUBJECT, f"has no ready endpoint: {reason}", is_serious=True)
+    elif not any(port.get("protocol") == "UDP" for entry in slices for port in entry.get("ports") or []):
+        yield Symptom(SUBJECT, f"has the targetPort {ports['UDP'].get('targetPort')}, which its pods lack", is_serious=True)
+    elif not _dns.servers(slices):
+        yield Symptom(SUBJECT, "has no ready endpoint", True, "service", NAMESPACE, SERVICE)
+    elif "TCP" not in ports:
+        yield Symptom(SUBJECT, f"has no TCP port {_dns.PORT}, which large answers need")

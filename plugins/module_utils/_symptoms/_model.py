@@ -37,6 +37,8 @@ CLOUD_CONTROLLER = "cloud-controller-manager"
 
 SILENT = "does not answer"
 """How the cause begins if a DNS server is silent."""
+OTHER_ADDRESS = "does not have the address"
+"""How it begins if the Service for DNS is not where pods usually ask."""
 
 DRY_RUN_NAME = "quorate-status"
 DRY_RUN_IMAGE = "registry.k8s.io/pause:3.10"

@@ -63,10 +63,15 @@ QUESTIONS = {
 }
 
 
-def answers(source: Source, *, domain: str, nodes: Sequence[Thing]) -> dict[str, Answer]:
+def answers(source: Source, *, domain: str, nodes: Sequence[Thing], dns_address: str = "") -> dict[str, Answer]:
     """The answer to each question."""
     with ThreadPoolExecutor(len(QUESTIONS)) as pool:
-        return dict(zip(QUESTIONS, pool.map(lambda one: answer(one, Look(source, time.time(), domain, nodes)), QUESTIONS.values())))
+        return dict(
+            zip(
+                QUESTIONS,
+                pool.map(lambda one: answer(one, Look(source, time.time(), domain, nodes, dns_address=dns_address)), QUESTIONS.values()),
+            )
+        )
 
 
 def answer(question: Question, look: Look) -> Answer:

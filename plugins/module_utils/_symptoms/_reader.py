@@ -128,6 +128,7 @@ class Look:
         nodes: all Nodes.
         fresh: whether lists are read again.
         limits: what was left out, a phrase each.
+        dns_address: the address that the Service for DNS should have; empty if any will do.
     """
 
     source: Source
@@ -136,6 +137,7 @@ class Look:
     nodes: Sequence[Thing]
     fresh: bool = False
     limits: list[str] = dataclasses.field(default_factory=list)
+    dns_address: str = ""
 
     def objects(self, listing: Listing) -> list[Thing]:
         found, is_complete = self.source.objects(listing, fresh=self.fresh)

@@ -12,6 +12,8 @@ import os
 from collections.abc import Callable
 from typing import Any
 
+from ansible.module_utils.parsing.convert_bool import boolean
+
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _firewall, _selinux
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import DATA_DIRECTORY, EVENTS_DIRECTORY
@@ -41,7 +43,9 @@ Setting = Callable[[str], Any]
 
 def for_status(topology: Topology, name: str, setting: Setting) -> dict[str, Any]:
     snapshots = setting("etcd_snapshot_directory") or "/var/lib/quorate/snapshots"
-    return {**_node_and_member(topology, name, setting), "etcd_snapshot_directory": snapshots, "probe_network": True, "reboot": True}
+    coredns = setting("addons_coredns")
+    dns = {"probe_dns": topology["services"]["api"]} if coredns is None or boolean(coredns, strict=False) else {}
+    return {**_node_and_member(topology, name, setting), **dns, "etcd_snapshot_directory": snapshots, "probe_network": True, "reboot": True}
 
 
 def for_changes(topology: Topology, name: str, setting: Setting) -> dict[str, Any]:

@@ -32,12 +32,13 @@ LISTED = ("component", "program")
 NAMED = ("add-on", "release")
 """Likewise, but with that word."""
 PLURALS = {"authority": "authorities"}
-INTERRUPTIONS = ("restart", "stop", "drain", "end_pods")
+INTERRUPTIONS = ("restart", "stop", "drain", "end_pods", "rebuild")
 
 ACTIONS = {"end_pods": "end all pods", "etcd_quorum": "transfer the etcd leadership"}
 """The whole phrase for an action. That of a change which nobody has described is its module."""
 PHRASES = {
     ("node", "cloud provider"): "have the cloud provider initialize the node",
+    ("node", "container runtime"): "rebuild the container runtime",
     ("node", "labels and taints"): "set labels and taints",
     ("node", "object"): "delete the Node",
     ("node", "pods"): "{action} the node",

@@ -66,6 +66,7 @@ class RolloutStep:
         replaces_runtime: whether another container runtime replaces that of the node, which ends all its pods.
         renumbers: why the pods of the node need new addresses, which ends them too; empty if they do not.
         outdated_pods: why the step replaces the pods of the node.
+        rebuilds_runtime: whether the container runtime starts again without its data.
         ends_pods: whether all pods of the node are ended, for any of these reasons.
     """
 
@@ -78,6 +79,7 @@ class RolloutStep:
     replaces_runtime: bool = False
     renumbers: str = ""
     outdated_pods: Sequence[str] = dataclasses.field(default_factory=list)
+    rebuilds_runtime: bool = False
     ends_pods: bool = False
 
 
@@ -88,6 +90,8 @@ def text(step: RolloutStep) -> str:
         by_action.setdefault(action, []).append(component)
     words = " and ".join(f"{action} {', '.join(components)}" for action, components in by_action.items())
     cause = step.renumbers or (f"pods still {' and '.join(step.outdated_pods)}" if step.outdated_pods else "")
+    if step.rebuilds_runtime:
+        cause = "its container runtime is rebuilt"
     why = f" ({step.reason})" if step.reason else f" ({cause}, so all its pods start again)" if cause else ""
     return f"{step.host}: {words}{why}; {DRAINED if step.drained else ''}{CONDITIONS[step.stage]}"
 
@@ -113,6 +117,7 @@ class HostPlan:
         programs: whether it lacks programs.
         certificates: whether its certificates or CA bundles change.
         outdated_pods: why the run replaces the pods of the node.
+        rebuilds_runtime: whether the container runtime starts again without its data.
     """
 
     etcd: str = _plan.UNCHANGED
@@ -131,6 +136,7 @@ class HostPlan:
     programs: bool = False
     certificates: bool = False
     outdated_pods: Sequence[str] = dataclasses.field(default_factory=list)
+    rebuilds_runtime: bool = False
 
     @property
     def needs_order(self) -> bool:
@@ -144,11 +150,12 @@ class HostPlan:
     def drained_for_restart(self) -> bool:
         """A new container runtime ends all pods, so the node is always drained before."""
         # No other node reaches pods with outdated addresses, so there is nothing to protect.
-        return (self.drain or self.replaces_runtime) and not self.renumbers
+        # A damaged runtime cannot end evicted pods, so a drain would never finish.
+        return (self.drain or self.replaces_runtime) and not self.renumbers and not self.rebuilds_runtime
 
     @property
     def ends_pods(self) -> bool:
-        return bool(self.replaces_runtime or self.renumbers or self.outdated_pods)
+        return bool(self.replaces_runtime or self.renumbers or self.outdated_pods or self.rebuilds_runtime)
 
     @property
     def interrupts_node(self) -> bool:
@@ -248,6 +255,7 @@ def _node_step(number: int, host: str, plan: HostPlan) -> RolloutStep:
         replaces_runtime=plan.replaces_runtime,
         renumbers=plan.renumbers,
         outdated_pods=plan.outdated_pods,
+        rebuilds_runtime=plan.rebuilds_runtime,
         ends_pods=plan.ends_pods,
     )
 

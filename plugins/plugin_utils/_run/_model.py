@@ -83,6 +83,7 @@ class Survey:
     with_quorum: Hosts = ()
     other_version: Hosts = ()  # run a component in another version than the inventory wants
     renew_pods: Hosts = ()  # have outdated pods, and the playbook may drain them for that
+    rebuild_runtime: Hosts = ()  # are named in container_runtime_rebuild
     prepare_system: Hosts = ()  # lack a command, or run a firewall
     with_options: Hosts = ()  # only run etcd, and have or want optional components
     with_events: Hosts = ()  # their member of the etcd for Events is compared

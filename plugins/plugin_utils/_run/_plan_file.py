@@ -87,6 +87,8 @@ def list_host_changes(host: str, plan: HostPlan) -> list[Change]:
         changes.append(Change(host, "node", "pods", "drain"))
     if plan.ends_pods:
         changes.append(Change(host, "node", "pods", "end_pods"))
+    if plan.rebuilds_runtime:
+        changes.append(Change(host, "node", "container runtime", "rebuild"))
     if plan.cordoned:
         changes.append(Change(host, "node", "pods", "uncordon"))
     return changes

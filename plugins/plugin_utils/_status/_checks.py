@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterable
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
     _admission,
     _control_plane,
+    _dns_path,
     _etcd_data,
     _hosts,
     _nodes,
@@ -49,6 +50,12 @@ CHECKS = (
         "Is the data of each etcd member intact?",
         _etcd_data.damaged,
         "Run `maintain_etcd` with `etcd_corrupt_member`, or `restore` without a quorum.",
+    ),
+    Check(
+        "runtime_data",
+        "Is the data of each container runtime intact?",
+        _hosts.damaged_runtimes,
+        "Run `site` with `container_runtime_rebuild`.",
     ),
     Check("components", "Does each component run?", _hosts.stopped, "Read the state of its unit. `site` starts it."),
     Check("trust", "Do all processes trust the current CAs?", _hosts.cut_off, "Run `rotate_ca`."),
@@ -134,7 +141,18 @@ CHECKS = (
         _workloads.addons,
         "Describe the workload, or run `site`.",
     ),
-    Check("dns", "Does each CoreDNS pod answer, and know the newest Service?", _workloads.dns, "Read its log, and restart it."),
+    Check(
+        "dns",
+        "Does the Service `kube-dns` lead to the CoreDNS pods, and does each know the newest Service?",
+        _workloads.dns,
+        "Run `site`, or read the log of the pod.",
+    ),
+    Check(
+        "dns_path",
+        "Does the address that kubelet gives pods resolve a name on each node?",
+        _dns_path.check,
+        "Correct `clusterDNS`, or the firewall of the node.",
+    ),
     Check(
         "aggregated_apis",
         "Does each aggregated API answer?",

@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import CRASH_LOOP
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _runtime_rebuild
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _pod_network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._control_plane import margin
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
@@ -78,11 +79,19 @@ def unobserved(facts: Facts) -> Iterator[Finding]:
         yield Finding(BROKEN, lost[0], what + (margin(facts) if ETCD in lost else ""), command, names, since=since, also=lost[1:])
 
 
+def damaged_runtimes(facts: Facts) -> Iterator[Finding]:
+    for name, host in facts.hosts.items():
+        for component, line in host.runtime_damage.items():
+            command = playbook(facts, "site", _runtime_rebuild.format_options([name]))
+            yield Finding(BROKEN, NODES, f"the data of {component} on {name} is damaged: {line}", command, (name,))
+
+
 def stopped(facts: Facts) -> Iterator[Finding]:
     """Components that do not run on observed hosts."""
     unready = {name for name, node in facts.api.nodes.items() if not node.ready}
     down = [(unit, name) for name, host in facts.hosts.items() for unit in host.units.items() if unit[1] not in RUNNING]
     down = [(unit, name) for unit, name in down if unit[0] not in facts.hosts[name].etcd_damage]
+    down = [(unit, name) for unit, name in down if not (facts.hosts[name].runtime_damage and unit[0] in _runtime_rebuild.AFFECTED)]
     for (component, state), names in grouped(down).items():
         category = COMPONENT_CATEGORIES.get(component, NODES)
         words = UNIT_STATES.get(state, f"does not run ({state})")

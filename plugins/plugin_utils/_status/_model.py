@@ -107,6 +107,8 @@ class Host:
         overrides: what others have put over a component, a sentence each, with the component.
         deviations: how a process differs from its definition, each with the component.
         outdated_pods: why running pods have to be replaced, each reason with its pods.
+        runtime_damage: what shows that the data of its container runtime is damaged, by component.
+        dns: how its pods resolve names; None if that was not tried.
     """
 
     login: str
@@ -138,6 +140,8 @@ class Host:
     overrides: tuple[tuple[str, str], ...] = ()
     deviations: tuple[tuple[str, str], ...] = ()
     outdated_pods: Mapping[str, list[str]] = dataclasses.field(default_factory=dict)
+    runtime_damage: Mapping[str, str] = dataclasses.field(default_factory=dict)
+    dns: _host_observation.Dns | None = None
 
 
 @dataclasses.dataclass(frozen=True)
@@ -421,6 +425,8 @@ def host(result: Any, *, login: str, wanted: _cluster_topology.Host, plugin: str
             (name_of(name), text(what)) for name, one in observation["components"].items() for what in deviations(one, observation)
         ),
         outdated_pods=_outdated_pods.of(observation),
+        runtime_damage={name_of(name): text(line) for name, line in observation.get("runtime_damage", {}).items()},
+        dns=observation.get("dns"),
     )
 
 

@@ -5,12 +5,15 @@
 
 from __future__ import annotations
 
+import dataclasses
 from collections.abc import Iterable, Iterator
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _runtime_damage
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _symptoms
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _runtime_rebuild
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _dns_path, _symptoms
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Facts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
     ADDONS,
@@ -63,10 +66,15 @@ def dns(facts: Facts) -> Iterator[Finding]:
     is_guarded = facts.topology["network"]["is_own"]
     for group in _symptoms.groups(_on_sound_nodes(facts, _symptoms_model.DNS)):
         first, nodes = group[0], _symptoms.nodes_of(group)
+        if first.cause.startswith(_symptoms_model.OTHER_ADDRESS) and not _dns_path.is_usual_address_used(facts):
+            continue
         if first.kind != "pod":
             if DNS not in facts.broken:
                 yield Finding(
-                    BROKEN, DNS, f"{first.subject} {first.cause}", _symptoms.kubectl(first) if first.kind else playbook(facts, "site")
+                    _symptoms.state_of(first),
+                    DNS,
+                    f"{first.subject} {first.cause}",
+                    _symptoms.kubectl(first) if first.kind else playbook(facts, "site"),
                 )
             continue
         what = f"CoreDNS on {show_hosts(nodes)} {first.cause}"
@@ -100,7 +108,12 @@ def scheduling(facts: Facts) -> Iterator[Finding]:
 
 
 def sandboxes(facts: Facts) -> Iterator[Finding]:
-    return _findings(_on_sound_nodes(facts, _symptoms_model.SANDBOXES), "pods get no sandbox on {nodes}, such as {subjects}")
+    for finding in _findings(_on_sound_nodes(facts, _symptoms_model.SANDBOXES), "pods get no sandbox on {nodes}, such as {subjects}"):
+        hosts = [name for name in finding.hosts if name in facts.hosts]
+        if hosts and _runtime_damage.find_in(finding.what):
+            yield dataclasses.replace(finding, command=playbook(facts, "site", _runtime_rebuild.format_options(hosts[:1])))
+        else:
+            yield finding
 
 
 def terminating(facts: Facts) -> Iterator[Finding]:

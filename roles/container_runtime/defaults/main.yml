@@ -5,6 +5,9 @@ container_runtime_name: containerd
 # Whether to install upstream's static build of containerd, which is meant for hosts with glibc before 2.35, such as RHEL 9.
 container_runtime_static: false
 
+# Nodes whose runtime data is damaged. site moves it aside, and keeps volumes. Only for one run: -e container_runtime_rebuild=NAME
+container_runtime_rebuild: []
+
 # Registries by name, with their mirrors, ca, username and password.
 container_runtime_registries: {}
 

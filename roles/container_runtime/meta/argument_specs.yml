@@ -26,6 +26,13 @@ argument_specs:
           - If it changes, containerd restarts. Running pods keep their former shim until the node is drained.
         type: bool
         default: false
+      container_runtime_rebuild:
+        description:
+          - Nodes whose container runtime has damaged data. The playbook site ends their pods without a drain, and moves images and containers aside.
+          - Volumes are kept. Give it with C(-e) for one run. It is refused in the inventory.
+        type: list
+        elements: str
+        default: []
       container_runtime_registries:
         description:
           - Registries by name, such as C(docker.io) or C(registry.example.com:5000).

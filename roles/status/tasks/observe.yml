@@ -17,6 +17,7 @@
     gather: [nodes, addons]
     symptoms: true
     cluster_domain: "{{ cluster_topology.domain if addons_coredns | default(true) | bool else '' }}"
+    dns_address: "{{ cluster_topology.services.dns }}"
     etcd_endpoints: "{{ __status_endpoints if __status_master in cluster_topology.etcd else [] }}"
     pki_directory: "{{ status_pki_directory }}"
     pki_passphrase: "{{ status_pki_passphrase }}"

@@ -4,5 +4,6 @@
 - name: End all pods, and stop the container runtime
   quorate.kubernetes.host_reset:
     pods_only: true
+    rebuild_runtime: "{{ __workers_step.rebuilds_runtime }}"
   register: __workers_pods_ended
   when: __workers_step.ends_pods

@@ -438,8 +438,10 @@ def test_aggregated_api_that_was_left_behind(status):
 
 
 def test_dns_without_endpoints(status):
-    status.create("/api/v1/namespaces/kube-system/services", {"metadata": {"name": "kube-dns"}, "spec": {"ports": [{"port": 53}]}})
-    assert status("dns") == ["broken: the Service kube-dns has no ready endpoint"]
+    status.create(
+        "/api/v1/namespaces/kube-system/services", {"metadata": {"name": "kube-dns"}, "spec": {"ports": [{"port": 53, "protocol": "UDP"}]}}
+    )
+    assert status("dns") == ["broken: the Service kube-dns has no ready endpoint: it has no selector"]
 
 
 # --- pods --------------------------------------------------------------------------------------------------------------

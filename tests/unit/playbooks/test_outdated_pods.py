@@ -75,3 +75,16 @@ def test_run_fails_if_the_new_pods_are_outdated_too(cluster):
     cluster.watch = stay
     run = cluster.playbook("site", "-e", "workers_drain=true", "--limit=w0001")
     assert (run.code, f"w0001: replace the pods that still {REASON}" in run.output) == (2, True), run.output[-3000:]
+
+
+@pytest.mark.long
+def test_rebuild_of_a_runtime_is_in_the_plan_and_does_not_drain(cluster, tmp_path):
+    cluster.groups["workers"]["w0002"]["workers_drain"] = True
+    option = "--extra-vars=container_runtime_rebuild=w0002"
+    plan = tmp_path / "plan.json"
+    cluster.playbook("site", option, "--check", "-e", f"cluster_plan_json={plan}").ok()
+    planned = sorted((change["action"], change["hosts"]) for change in json.loads(plan.read_text())["changes"])
+    assert planned == [("end_pods", ["w0002"]), ("rebuild", ["w0002"])]
+    run = cluster.playbook("site", option, "-e", f"cluster_plan_approved={plan}").ok()
+    assert changes(run) == renewal("w0002")[1:]
+    assert [given["rebuild_runtime"] for _host, module, given in run.calls if module == "host_reset"] == [True]

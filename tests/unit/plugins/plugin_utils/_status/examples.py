@@ -49,6 +49,7 @@ def topology(workers: int = 3, *, external: bool = False, **changes: Any) -> dic
         "name": "production",
         "api": {"balanced": True, "virtual_address": ""},
         "network": NETWORK,
+        "services": {"dns": "10.96.0.10"},
         "versions": VERSIONS,
         "recorded_versions": VERSIONS,
         "scale": {"node_protection": True},

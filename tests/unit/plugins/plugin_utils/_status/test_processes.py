@@ -50,3 +50,10 @@ def test_hosts_with_one_cause_share_a_warning(sections, what, command):
 def test_machine_of_a_pool_with_outdated_pods():
     found = _findings.findings(facts(nodes={"w1": {"pool": "web", "outdated_pods": RUNC}}))
     assert [one.command.split()[:3] for one in found if f"pods on w1 still {RUNC}" in one.what] == [["kubectl", "drain", "w1"]]
+
+
+def test_damaged_runtime_is_one_finding_with_the_command_that_rebuilds_it():
+    units = {**facts().hosts["w1"].units, "containerd": "activating", "kubelet": "activating"}
+    host = {"units": units, "runtime_damage": {"containerd": "invalid database"}}
+    [finding] = _findings.findings(facts(hosts={"w1": host}, nodes={"w1": {"ready": False}}))
+    assert finding.command.endswith("site --limit w1 -e container_runtime_rebuild=w1")

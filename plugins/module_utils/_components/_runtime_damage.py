@@ -1,0 +1,45 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: whether a container runtime fails because its data is damaged. Its errors decide."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import TYPE_CHECKING
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _failure_cause
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _units
+
+if TYPE_CHECKING:
+    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Component
+
+_DAMAGED = "|".join(
+    (
+        # containerd and Docker keep their metadata in bbolt.
+        r"\(in \S*go\.etcd\.io/bbolt|invalid database|checksum error|file size too small",
+        r"invalid freelist page|invalid page type|freepages: failed",
+        # The metadata contradicts itself, or the files of the images.
+        r"failed to recover state|blob not found|parent snapshot \S+ does not exist|/snapshots/\d+: file exists",
+        # The storage of CRI-O.
+        r"layer not known|(layers|images|containers)\.json.*(invalid character|unexpected end|error found in)",
+    )
+)
+
+
+def find_in(errors: str) -> str:
+    """The first line that shows damaged data; empty if there is none."""
+    if re.search(_failure_cause.OF_THE_HOST, errors):
+        return ""
+    return next((line for line in errors.splitlines() if re.search(_DAMAGED, line)), "")
+
+
+def observe(components: Mapping[str, Component]) -> dict[str, str]:
+    """The section C(runtime_damage) of an observation."""
+    damage = {}
+    for name in _component_table.of_role("container_runtime"):
+        is_failing = name in components and components[name]["unit"]["active"] not in ("active", "inactive")
+        if is_failing and (line := find_in(_units.why_failed(f"{name}.service"))):
+            damage[name] = line
+    return damage

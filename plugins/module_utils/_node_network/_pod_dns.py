@@ -1,0 +1,103 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: looks up a name as the pods of this node do, from the host and from the networks of a few pods."""
+
+from __future__ import annotations
+
+import errno
+import functools
+import glob
+import itertools
+import os
+import re
+import time
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _settings_file
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _network, _units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _pods
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns
+
+if TYPE_CHECKING:
+    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Dns, Lookup
+
+MOST_SERVERS = 3
+"""A resolver ignores further ones."""
+MOST_PODS = 3
+RETRY_SECONDS = 1.0
+
+
+def observe(*, expected: str) -> Dns | None:
+    """The section C(dns) of an observation; None if kubelet does not run. C(expected) is the address of the Service kubernetes."""
+    # Not at the top, because a run without changes does not get here.
+    import concurrent.futures
+
+    pid = _units.unit_states(["kubelet.service"])["kubelet.service"].pid
+    command_line = _read(f"/proc/{pid}/cmdline")
+    if "--config" not in command_line:
+        return None
+    servers, domain = read_settings(command_line.split("\0"))
+    name = f"kubernetes.default.svc.{domain}".rstrip(".")
+    ask = functools.partial(look_up, servers, name=name, expected=expected)
+    namespaces = itertools.islice(filter(_is_of_pod, _pods.namespace_paths()), MOST_PODS)
+    with concurrent.futures.ThreadPoolExecutor(MOST_PODS) as threads:
+        lookups = [threads.submit(_network.inside, namespace, ask) for namespace in namespaces]
+        of_host = ask()
+    # A pod may end at any time.
+    of_pods = [lookup.result() for lookup in lookups if not isinstance(lookup.exception(), OSError)]
+    return {
+        "servers": servers,
+        "name": name,
+        "host": None if of_host["udp"] == os.strerror(errno.ENETUNREACH) else of_host,
+        "pods": min(of_pods, key=lambda lookup: (bool(lookup["udp"]), bool(lookup["tcp"]))) if of_pods else None,
+    }
+
+
+def read_settings(arguments: Sequence[str]) -> tuple[list[str], str]:
+    """The DNS servers and the domain that a kubelet with these arguments gives its pods."""
+    flags = dict(re.findall(r"(?m)^--([\w-]+)[=\n](?!--)(.*)", "\n".join(arguments)))
+    paths = [flags.get("config", "")]
+    if flags.get("config-dir"):
+        paths += sorted(glob.glob(f"{glob.escape(flags['config-dir'])}/**/*.conf", recursive=True))
+    settings: dict[str, str] = {}
+    for path in paths:
+        settings.update(_settings_file.of_yaml(_read(path)))
+    servers = flags.get("cluster-dns", settings.get("clusterDNS", ""))
+    domain = flags.get("cluster-domain", settings.get("clusterDomain", ""))
+    return [server for server in servers.split(",") if server][:MOST_SERVERS], domain
+
+
+def look_up(servers: Sequence[str], *, name: str, expected: str) -> Lookup:
+    """Like a resolver, take the first server that answers, and try twice."""
+    result: Lookup = {"udp": "no server", "tcp": ""}
+    for server in servers:
+        query = functools.partial(_dns.Query, server, _dns.PORT, name, expected=expected, record=_dns.A)
+        result["udp"] = _ask_twice(query(tcp=False))
+        if not result["udp"]:
+            return {"udp": "", "tcp": _ask_twice(query(tcp=True))}
+        if _dns.has_answered(result["udp"]):
+            break
+    return result
+
+
+def _ask_twice(query: _dns.Query) -> str:
+    if not _dns.problem(query):
+        return ""
+    time.sleep(RETRY_SECONDS)
+    return _dns.problem(query)
+
+
+def _is_of_pod(namespace: str) -> bool:
+    """Runtimes name the namespace of a pod by a random ID. Users and other software have theirs in the same directory."""
+    if not re.fullmatch(r"(cni-)?[0-9a-f-]{12,}", os.path.basename(namespace)):
+        return False
+    try:
+        return any(not address.ip.is_loopback for _interface, address in _network.inside(namespace, _network.addresses))
+    except (OSError, ImportError):
+        return False
+
+
+def _read(path: str) -> str:
+    return (_files.read_file(path) or b"").decode("utf-8", "replace")

@@ -1,0 +1,64 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the nodes whose container runtime a run rebuilds, and the command that asks for it."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _runtime_damage
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import RESTART
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
+
+VARIABLE = "container_runtime_rebuild"
+
+AFFECTED = (*_component_table.of_role("container_runtime"), "container-images", "kubelet")
+"""The components that fail with damaged data."""
+
+
+def format_options(hosts: Collection[str]) -> str:
+    """The options of the playbook site."""
+    names = ",".join(sorted(hosts))
+    return f"--limit {names} -e {VARIABLE}={names}"
+
+
+def advise(component: str, *, host: str, journal: str, inventory: str) -> str:
+    """What to do about a component that has not started; empty unless the data of the container runtime is damaged."""
+    if component not in AFFECTED or not _runtime_damage.find_in(journal):
+        return ""
+    return (
+        f"The data of the container runtime on {host} is damaged. This command rebuilds it, and keeps all volumes: "
+        f"ansible-playbook {inventory} quorate.kubernetes.site {format_options([host])}"
+    )
+
+
+def read_names(variables: Mapping[str, Any]) -> list[str]:
+    """The check of the variables reports a value that is no list."""
+    names = _text_values.as_list(variables.get(VARIABLE))
+    return [str(name) for name in names] if isinstance(names, list) else []
+
+
+def check(variables: Iterable[Mapping[str, Any]], *, nodes: Collection[str], extra: Collection[str], playbook: str) -> Iterator[Problem]:
+    """C(variables) are those of each host, and C(extra) the names of the extra variables."""
+    named = {name for of_host in variables for name in read_names(of_host)}
+    if not named:
+        return
+    if VARIABLE not in extra:
+        what = f"{VARIABLE} is in the inventory, so every run would end the pods of these nodes"
+        yield Problem(place="all hosts", what=what, remedy=f"Remove it, and run site once with {format_options(named)}")
+    elif playbook != "site":
+        yield Problem(place="all hosts", what=f"only the playbook site takes {VARIABLE}", remedy="Run site with it first")
+    elif unknown := named.difference(nodes):
+        what = f"{VARIABLE} has {show_hosts(unknown)}, but the inventory has no such master or worker"
+        yield Problem(place="all hosts", what=what, remedy=f"Name one of {show_hosts(nodes)}")
+
+
+def add_to(plan: HostPlan) -> HostPlan:
+    """Only the play that restarts nodes ends pods, so kubelet counts as restarted even if it is down."""
+    return dataclasses.replace(plan, node={**plan.node, "kubelet": RESTART}, rebuilds_runtime=True)
