@@ -19,11 +19,11 @@ LOCKS = Path(__file__).parent / "go"
 # lab/group_vars/all.yml has the same versions.
 OVERRIDES: Mapping[str, str] = {"busybox": "1.35.0", "flannel_cni": "0.9.1", "traefik": "3.7.1"}
 
-# Hosts of the lab run containerd.
-OTHER_RUNTIMES = ("cri_dockerd", "crio", "docker")
+# Hosts of the lab run containerd. They do without crictl, which is optional and slow to build.
+LEFT_OUT = ("cri_dockerd", "cri_tools", "crio", "docker")
 
 RELEASES = {
-    minor_version: {name: version for name, version in _component_table.versions(minor_version).items() if name not in OTHER_RUNTIMES}
+    minor_version: {name: version for name, version in _component_table.versions(minor_version).items() if name not in LEFT_OUT}
     for minor_version in _component_table.KUBERNETES
 }
 OLDEST = RELEASES[_component_table.KUBERNETES[0]]

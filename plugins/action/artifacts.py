@@ -45,18 +45,18 @@ class ActionModule(_host_action.HostAction):
     def _run(self, settings: dict[str, Any], task_vars: dict[str, Any], result: dict[str, Any]) -> None:
         observation = _observation.current(task_vars)
         wanted, everything = _programs.expand(settings, observation)
-        links = _plan.links(wanted, settings["links"])
         check = self._task.check_mode or settings["state"] == "observed"
         resolver = _programs.resolver(self, settings, host=task_vars.get("inventory_hostname", ""), check=check)
         observed = observation.get("artifacts")
         if observed is None:
-            observed = self._observe(settings, wanted, links, task_vars, result)
+            observed = self._observe(settings, wanted, _plan.links(wanted, settings["links"]), task_vars, result)
         problems: list[str] = []
         try:
             pinned = resolver.resolve(wanted, everything=everything, observed=observed)
         except Unresolved as error:
             # Also report too little space for the other files.
             problems, pinned = [str(error)], error.found
+        links = _plan.links((entry.artifact for entry in pinned), settings["links"])
         files = _plan.missing(pinned, observed)
         new_links = _plan.missing_links(links, observed, settings["destination"])
         result["plan"] = _plan.sentences(files, new_links, observed)

@@ -50,7 +50,7 @@ def _advise(failure: Mapping[str, Any], host: str, task_vars: Mapping[str, Any])
     """The way out, if a component has failed because its data is damaged."""
     component = str(failure.get("component"))
     journal = str(failure.get("journal"))
-    inventory = _failure.inventory_options(task_vars.get("ansible_inventory_sources") or [])
+    inventory = _failure.format_inventory_options(task_vars.get("ansible_inventory_sources") or [])
     for_etcd = _damage_plan.after_failed_start(component, host, journal)
     return for_etcd or _runtime_rebuild.advise(component, host=host, journal=journal, inventory=inventory)
 

@@ -119,7 +119,7 @@ class ActionModule(_api.ApiAction):
         given = {key: value for key, value in self.public_arguments().items() if key not in SOURCES}
         if given.get("replace"):
             # Only site and upgrade have a name. An adoption, for example, must not delete what kubeadm has created.
-            given["replace"] = bool(_run_plan.current().cluster.playbook.name)
+            given["replace"] = bool(_run_plan.load().cluster.playbook.name)
         timeout = float(arguments.get("wait_timeout", 300))
         merge = _api.merge_wait_status
         return self.poll({**given, **hidden}, task_vars=task_vars, timeout=timeout, merge=merge)

@@ -69,7 +69,7 @@ class Planner:
         playbook = plan.cluster.playbook
         nodes = {name: observations[name] for name in survey.nodes} if playbook.renews_pods else {}
         renewing = _host_plans.select_nodes_to_renew(self._hostvars, nodes, drain=playbook.drains)
-        rebuilding = self._read_nodes_to_rebuild(observations)
+        rebuilding = self._read_nodes_to_rebuild(playbook, observations)
         survey = dataclasses.replace(
             survey,
             renew_pods=renewing,
@@ -92,8 +92,10 @@ class Planner:
             decided=decided,
         )
 
-    def _read_nodes_to_rebuild(self, observations: Mapping[str, Observation]) -> list[str]:
+    def _read_nodes_to_rebuild(self, playbook: _model.Playbook, observations: Mapping[str, Observation]) -> list[str]:
         named = _runtime_rebuild.read_names(self._task_vars)
+        if named and playbook.name != "site":
+            raise _base.Refused(f"Nothing was changed. Only the playbook site takes {_runtime_rebuild.VARIABLE}. Run that first.")
         if absent := set(named).difference(observations):
             raise _base.Refused(
                 f"Nothing was changed. {_runtime_rebuild.VARIABLE} has {show_hosts(absent)}, which the run has not reached. "

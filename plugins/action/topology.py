@@ -164,9 +164,7 @@ class ActionModule(_base.LocalAction):
             *problems(inventory),
             *_flag_checks.problems(inventory),
             *_cloud_names.problems(inventory),
-            *_runtime_rebuild.check(
-                variables.values(), nodes=inventory.nodes, extra=_ansible.extra_names(task_vars["hostvars"]), playbook=playbook.name
-            ),
+            *_runtime_rebuild.check(variables.values(), nodes=inventory.nodes, extra=_ansible.extra_names(task_vars["hostvars"])),
             *_other_tools.problems(inventory, found=read.of_other_tools, given=settings.given),
         ]
         check = functools.partial(

@@ -47,7 +47,20 @@ def artifact_packages(_input: Mapping[str, Any], *, images: Mapping[str, Mapping
         for name, image in (images or {}).items()
     }
     own = {name: {OF_USER: True} for name in _component_table.namesakes(_input)}
-    return _merged({**_component_table.artifacts(), **further, **own}, _input)
+    packages = {**_component_table.artifacts(), **further, **own}
+    for name, package in packages.items():
+        if package.get("optional") and _is_unwanted(name, package, extra=_input):
+            packages[name] = {OF_USER: True}
+    return _merged(packages, _input)
+
+
+def _is_unwanted(name: str, package: Mapping[str, Any], *, extra: Mapping[str, Any]) -> bool:
+    """Whether the user installs the files of an optional package already, or has replaced its server for other packages."""
+    entries = {key: entry for key, entry in extra.items() if isinstance(entry, Mapping)}
+    if any(entry.get("version") and set(entry.get("files") or ()) & set(package["files"]) for entry in entries.values()):
+        return True
+    # Every node needs these plugins from GitHub. With another address for them, a request to GitHub may only time out.
+    return name not in entries and "url" in entries.get("cni_plugins", {})
 
 
 def _merged(base: Mapping[str, Any], given: Mapping[str, Any]) -> dict[str, Any]:

@@ -121,7 +121,7 @@ class Package:
         version: default version, or the default for each minor version of Kubernetes. Empty for a package of the operating system.
         source: where upstream has the files: C(url), C(member) and C(checksum), as in C(artifacts_extra). C(builds) has other builds of
             the same files by name, each with its addresses and the C(kind) of the hosts that get it instead. With C(control_node), the files
-            stay on the control node, and are the same for all architectures.
+            stay on the control node, and are the same for all architectures. With C(optional), hosts do without them if the source lacks them.
         components: components that run a program of the package.
         files: its other files, as in C(artifacts_extra).
     """
@@ -138,6 +138,7 @@ def _image(name: str, version: str, *, kind: str) -> Package:
 
 
 _METALLB = "0.16.1"
+_CRICTL_ARCHIVE = "https://github.com/kubernetes-sigs/cri-tools/releases/download/v{version}/crictl-v{version}-linux-{architecture}.tar.gz"
 _STATIC_ARCHIVE = (
     "https://github.com/containerd/containerd/releases/download/v{version}/containerd-static-{version}-linux-{architecture}.tar.gz"
 )
@@ -306,6 +307,13 @@ PACKAGES = (
             "member": "cri-dockerd/{file}",
         },
         components=(Component(name="cri-dockerd", kinds=("docker",), role="container_runtime"),),
+    ),
+    # CRI-O brings its own crictl.
+    Package(
+        name="cri_tools",
+        version="1.37.0",
+        source={"url": _CRICTL_ARCHIVE, "member": "{file}", "checksum": f"{_CRICTL_ARCHIVE}.sha256", "optional": True},
+        files={"crictl": {"kinds": ["node"], "unless": "crio", "link": True}},
     ),
     Package(
         name="cni_plugins",

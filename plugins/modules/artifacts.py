@@ -41,6 +41,7 @@ options:
         the URL of its checksum. C({package}), C({version}), C({architecture}) and C({file}) are replaced in all three. So is C({machine}), the
         architecture as C(uname -m) prints it.
       - A package may have C(version), which is used if O(versions) has none. With C(image=true), its files are archives of container images.
+      - With C(optional=true), a file that the source lacks is left out.
       - With C(official=false) the files are builds of your own. O(digests) is not used for them.
     type: dict
     default: {}

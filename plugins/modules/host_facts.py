@@ -378,8 +378,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _o
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities, _files, _host, _platform, _system
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _network_observe, _pod_network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _observe as _kubernetes_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _pod_dns
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _observe as _pki_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _pod_dns
 
 if TYPE_CHECKING:
     from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Report

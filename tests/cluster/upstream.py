@@ -115,6 +115,9 @@ class Upstream(Web):
         members = {"./LICENSE": b"text", **files("cni_plugins", "bridge", "firewall", "host-local", "loopback", "portmap", prefix="./")}
         release("cni_plugins", "containernetworking/plugins", name, archive(members), checksums=f"{name}.sha256")
 
+        name = f"crictl-v{versions['cri_tools']}-linux-{architecture}.tar.gz"
+        release("cri_tools", "kubernetes-sigs/cri-tools", name, archive(files("cri_tools", "crictl")), checksums=f"{name}.sha256")
+
         members = {**files("flannel", "flanneld"), "mk-docker-opts.sh": b"unused", "README.md": b"flannel"}
         release("flannel", "flannel-io/flannel", f"flannel-v{versions['flannel']}-linux-{architecture}.tar.gz", archive(members))
         release("flannel_cni", "flannel-io/cni-plugin", f"flannel-{architecture}", programs("flannel_cni", "flannel"))

@@ -15,7 +15,8 @@ from typing import Any
 import pytest
 from testinfra.host import Host
 
-from lab import platform, versions
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from lab import platform
 from tests import web_server
 from tests.cluster import registry
 from tests.cluster.hosts import run_command
@@ -29,7 +30,7 @@ from tests.cluster.workload import Workload, image_name
 ARCHITECTURE = platform.architecture()
 FLANNEL_CNI = f"flannel-{ARCHITECTURE}"
 # The lab has an older CNI plugin of flannel, which is published under the default version here.
-DEFAULTS = versions.NEWEST
+DEFAULTS = _component_table.versions(_component_table.KUBERNETES[-1])
 
 
 @dataclass(frozen=True)
@@ -53,10 +54,15 @@ class Site:
             return run_playbook("site", f"--extra-vars=@{file}", *arguments, inventory=self.inventory)
 
 
+def read_program(find_program: Callable[..., Path], package: str, name: str) -> bytes:
+    """The lab does not build crictl, and no component runs it."""
+    return b"crictl" if package == "cri_tools" else find_program(package, name).read_bytes()
+
+
 @pytest.fixture(scope="module")
 def upstream(tmp_path_factory: pytest.TempPathFactory, find_program: Callable[..., Path]) -> Iterator[Upstream]:
     server = Upstream(tmp_path_factory.mktemp("upstream"))
-    server.publish(lambda package, name: find_program(package, name).read_bytes(), versions=DEFAULTS, architecture=ARCHITECTURE)
+    server.publish(lambda package, name: read_program(find_program, package, name), versions=DEFAULTS, architecture=ARCHITECTURE)
     yield server
     server.stop()
 
@@ -131,12 +137,14 @@ def test_hosts_and_the_lock_file_have_the_whole_programs(
     lock = {key: digest for digest, key in map(str.split, (inventory / "artifacts.lock.txt").read_text(encoding="utf-8").splitlines()[1:])}
     found = set()
     for host in hosts.values():
-        for digest, path in map(str.split, run_command(host, "cd /opt/quorate && sha256sum */*/*").splitlines()):
+        for digest, path in map(
+            str.split, run_command(host, "cd /opt/quorate && find */*/* ! -name crictl.yaml | xargs sha256sum").splitlines()
+        ):
             package, version, name = path.split("/")
             assert version == DEFAULTS[package]
             found.add((f"{package}/{version}/{ARCHITECTURE}/{name}", digest))
     assert found == set(lock.items())
-    assert lock == {key: sha256(find_program(key.split("/")[0], key.split("/")[-1]).read_bytes()) for key in lock}
+    assert lock == {key: sha256(read_program(find_program, key.split("/")[0], key.split("/")[-1])) for key in lock}
 
 
 @pytest.mark.usefixtures("installed")

@@ -42,7 +42,11 @@ def pod(api, kubectl, hosts):
         {"name": "disk", "hostPath": {"path": f"{DATA}/volume", "type": "DirectoryOrCreate"}},
     ]
     mounts = [{"name": volume["name"], "mountPath": f"/{volume['name']}"} for volume in volumes]
-    spec = {"nodeName": "m2", "volumes": volumes, "containers": [{"name": "idle", "image": image, "volumeMounts": mounts}]}
+    spec = {
+        "nodeName": "m2",
+        "volumes": volumes,
+        "containers": [{"name": "idle", "image": image, "volumeMounts": mounts}],
+    }
     manifest = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "with-volumes"}, "spec": spec}
     kubectl("create", "--namespace=kube-system", "--filename=-", stdin=json.dumps(manifest))
     try:
@@ -97,7 +101,8 @@ def test_damaged_runtime_of_a_master_is_rebuilt(api, hosts, play, status, pod):
     run_command(host, f"echo kept | tee {files}")
     database = f"{DATA}/{DATABASE}"
     run_command(
-        host, f"systemctl stop containerd && size=$(stat -c %s {database}) && truncate -s 8192 {database} && truncate -s $size {database}"
+        host,
+        f"systemctl stop containerd && size=$(stat -c %s {database}) && truncate -s 8192 {database} && truncate -s $size {database}",
     )
     try:
         run_command(host, "systemctl start --no-block containerd")

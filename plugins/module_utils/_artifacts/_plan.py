@@ -46,6 +46,7 @@ class Artifact:
         linked: whether it gets a symbolic link: a command in a folder of PATH, a plugin of CNI in CNI_FOLDER.
         official: whether the URL has upstream's own build. The collection ships digests only for these.
         build: name of another build than the usual one. It has the same path on the host, and its own key.
+        optional: whether hosts do without it if the source lacks it.
     """
 
     package: str
@@ -60,6 +61,7 @@ class Artifact:
     linked: bool
     official: bool = True
     build: str = ""
+    optional: bool = False
 
     @property
     def key(self) -> str:
@@ -189,6 +191,7 @@ def _artifact(about: Mapping[str, Any], values: Mapping[str, str], destination: 
         linked=bool(about.get("link")),
         official=bool(about.get("official", True)),
         build=str(about.get("build", "")),
+        optional=bool(about.get("optional")),
     )
 
 

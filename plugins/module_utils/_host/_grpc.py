@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: single calls of gRPC. Nodes have neither crictl nor etcdctl."""
+"""Private to quorate.kubernetes: single calls of gRPC. A node may have neither crictl nor etcdctl."""
 
 from __future__ import annotations
 

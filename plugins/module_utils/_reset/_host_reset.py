@@ -53,16 +53,16 @@ class HostReset:
             self._apply(step.verb, step.target)
 
     def _apply(self, verb: str, target: str) -> None:
-        if verb == "disable":
+        if verb == "stop":
+            _reset_apply.stop(target)
+        elif verb == "disable":
             _units.systemctl(verb, target)
         elif verb == "end":
             _reset_apply.terminate_pod_processes(self._params["grace_period"])
         elif verb == "reload":
             self._reload()
-        elif verb == "clear":
-            self._clear(target, _files.names_in(target))
-        elif verb == "delete":
-            self._clear(target, _files.data_in(target))
+        elif verb in ("clear", "delete"):
+            self._clear(target, _files.names_in(target) if verb == "clear" else _files.data_in(target))
         elif verb == "back up":
             self.backed_up[target] = _reset_apply.back_up_data(target)
         elif verb == "move aside the runtime data in":

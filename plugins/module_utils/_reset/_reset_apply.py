@@ -179,7 +179,6 @@ REMOVALS: Mapping[str, Callable[[str], str | None]] = {
     "remove rules": remove_rules,
     "remove table": lambda table: _run("nft", "delete", "table", *table.split()),
     "remove user": remove_user,
-    "stop": stop,
     "unmount": unmount,
 }
 """The function for each verb of a step that removes something. It may return a warning about something that stays."""

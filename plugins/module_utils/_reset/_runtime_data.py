@@ -18,7 +18,16 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _f
 _OF_CONTAINERD = ("io.containerd.*", "runc", "tmpmounts")
 _STORAGE_DRIVERS = ("btrfs", "fuse-overlayfs", "overlay", "overlay2", "vfs", "zfs")
 _OF_CRIO = tuple(driver + part for driver in _STORAGE_DRIVERS for part in ("", "-containers", "-images", "-layers"))
-_OF_DOCKER = (*_STORAGE_DRIVERS, "buildkit", "containerd", "containers", "image", "network", "rootfs", "volumes/metadata.db")
+_OF_DOCKER = (
+    *_STORAGE_DRIVERS,
+    "buildkit",
+    "containerd",
+    "containers",
+    "image",
+    "network",
+    "rootfs",
+    "volumes/metadata.db",
+)
 
 
 def find(components: Collection[str]) -> dict[str, list[str]]:

@@ -54,6 +54,7 @@ class Resolver:
         self._pull = settings["delivery"] == "pull"
         self._check = check
         self._web = Web(progress)
+        self._progress = progress
         self._memory = memory
         self.cache = Cache(settings["cache"])
         self._lock_file = LockFile(settings["lock_file"] or "", self.cache)
@@ -61,6 +62,8 @@ class Resolver:
 
     def resolve(self, wanted: Sequence[Artifact], *, everything: Sequence[Artifact], observed: Mapping[str, Any]) -> list[Pinned]:
         """Find and verify the files. Files that the host already has are skipped, except with a local directory as the source.
+
+        The result lacks the optional files that the source does not offer.
 
         Args:
             wanted: files that this host needs.
@@ -73,6 +76,7 @@ class Resolver:
         # A local directory may contain the user's own builds, so official digests do not apply.
         official = {} if self._source == "directory" else official_digests(self._settings["digests"])
         self._pins = dataclasses.replace(self._pins, lock=self._lock_file.read(), official=official)
+        wanted = [artifact for artifact in wanted if not artifact.optional or self._is_offered(artifact, observed)]
         if self._source == "directory":
             pinned, wrong = self._resolve_directory(wanted, observed)
         else:
@@ -87,6 +91,31 @@ class Resolver:
     def url(self, artifact: Artifact) -> str:
         """URL from which a host downloads the file itself."""
         return f"{self._mirror}/{artifact.key}"
+
+    def _is_offered(self, artifact: Artifact, observed: Mapping[str, Any]) -> bool:
+        """Whether an optional file can be had. If so, it is verified like any other."""
+        if observed.get(artifact.path) == self._pins.digest(artifact):
+            return True
+        if self._source == "directory":
+            return os.path.isfile(os.path.join(self._directory, artifact.key))
+        origin = self._origin(artifact)
+        if any(self._pins.download_errors({artifact: origin})):
+            # A mirror needs a pin even for the default version. Otherwise the user has chosen a version, and gets the error.
+            return self._source != "mirror"
+        if not self._pull and self._is_cached(artifact):
+            return True
+        return self._memory.once(f"existence of {origin.url}", lambda: self._exists(artifact, origin))
+
+    def _exists(self, artifact: Artifact, origin: Origin) -> bool:
+        try:
+            self._size(origin)
+        except ArtifactError as error:
+            self._progress(f"The run goes on without {artifact.file}, which is optional. {error}")
+            return False
+        return True
+
+    def _size(self, origin: Origin) -> int:
+        return self._memory.once(f"size of {origin.url}", lambda: self._web.size(origin.url))
 
     # --- local directory
 
@@ -208,7 +237,7 @@ class Resolver:
 
     def _resolve_dry(self, artifacts: Sequence[Artifact], origin: Origin) -> list[Pinned]:
         """Resolve files without a download, for check mode. Only check that the URL exists, and read published digests."""
-        size = self._memory.once(f"size of {origin.url}", lambda: self._web.size(origin.url))
+        size = self._size(origin)
         size = 0 if origin.member else size
         entries = [Pinned(artifact, self._pins.digest(artifact), "", size) for artifact in artifacts]
         if origin.member or self._pins.of_download(artifacts[0], origin):

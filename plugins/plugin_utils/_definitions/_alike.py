@@ -206,7 +206,9 @@ class Definition:
         if key not in self._complete:
             wanted, everything = _programs.expand(settings, observation)
             resolver = _programs.resolver(self._action, settings, host=_stand_in.HOST, check=bool(self._action._task.check_mode))
-            files = _artifacts_plan.missing(resolver.resolve(wanted, everything=everything, observed=observed), observed)
-            links = _artifacts_plan.missing_links(_artifacts_plan.links(wanted, settings["links"]), observed, settings["destination"])
+            pinned = resolver.resolve(wanted, everything=everything, observed=observed)
+            files = _artifacts_plan.missing(pinned, observed)
+            wanted_links = _artifacts_plan.links((entry.artifact for entry in pinned), settings["links"])
+            links = _artifacts_plan.missing_links(wanted_links, observed, settings["destination"])
             self._complete[key] = not (files or links or settings["refusals"])
         return self._complete[key]

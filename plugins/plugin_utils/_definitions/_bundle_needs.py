@@ -56,7 +56,7 @@ class Need:
 
     def names(self) -> list[str]:
         """The files that a bundle must have."""
-        names = [_standalone.ARTIFACTS + one.key for one in (*self.files, *self.archives)]
+        names = [_standalone.ARTIFACTS + one.key for one in (*self.files, *self.archives) if not one.optional]
         return names + [f"{image.directory}/manifest.json" for image in self.images]
 
 

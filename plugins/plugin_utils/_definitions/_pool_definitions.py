@@ -119,6 +119,8 @@ class Definition:
         """The options of the module artifacts, with a URL and a digest for each file."""
         settings = {**arguments, "architecture": architecture, "delivery": "push"}
         wanted, _everything = _programs.expand(settings, {})
+        # A machine does not join if one download fails, and the revision must not depend on whether a server answers.
+        wanted = tuple(artifact for artifact in wanted if not artifact.optional)
         resolver = _programs.resolver(self._action, settings, host=_stand_in.HOST, check=bool(self._action._task.check_mode))
         files = []
         for pinned in resolver.resolve(wanted, everything=wanted, observed={}):

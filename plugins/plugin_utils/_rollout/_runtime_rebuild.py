@@ -44,7 +44,7 @@ def read_names(variables: Mapping[str, Any]) -> list[str]:
     return [str(name) for name in names] if isinstance(names, list) else []
 
 
-def check(variables: Iterable[Mapping[str, Any]], *, nodes: Collection[str], extra: Collection[str], playbook: str) -> Iterator[Problem]:
+def check(variables: Iterable[Mapping[str, Any]], *, nodes: Collection[str], extra: Collection[str]) -> Iterator[Problem]:
     """C(variables) are those of each host, and C(extra) the names of the extra variables."""
     named = {name for of_host in variables for name in read_names(of_host)}
     if not named:
@@ -52,8 +52,6 @@ def check(variables: Iterable[Mapping[str, Any]], *, nodes: Collection[str], ext
     if VARIABLE not in extra:
         what = f"{VARIABLE} is in the inventory, so every run would end the pods of these nodes"
         yield Problem(place="all hosts", what=what, remedy=f"Remove it, and run site once with {format_options(named)}")
-    elif playbook != "site":
-        yield Problem(place="all hosts", what=f"only the playbook site takes {VARIABLE}", remedy="Run site with it first")
     elif unknown := named.difference(nodes):
         what = f"{VARIABLE} has {show_hosts(unknown)}, but the inventory has no such master or worker"
         yield Problem(place="all hosts", what=what, remedy=f"Name one of {show_hosts(nodes)}")

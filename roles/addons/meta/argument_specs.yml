@@ -120,7 +120,7 @@ argument_specs:
       addons_storage_reclaim_policy:
         description:
           - What happens to a volume when its claim is deleted. V(Delete) deletes its data.
-          - Kubernetes cannot change it in a StorageClass, so run C(kubectl delete storageclass local-path) first. Existing volumes keep their policy.
+          - If it changes, the run replaces the StorageClass. Existing volumes keep their policy.
         type: str
         choices: [Retain, Delete]
         default: Retain

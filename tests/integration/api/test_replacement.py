@@ -28,7 +28,10 @@ def binding(role):
 
 
 def deployment(app):
-    template = {"metadata": {"labels": {"app": app}}, "spec": {"containers": [{"name": "web", "image": "example.com/web:1"}]}}
+    template = {
+        "metadata": {"labels": {"app": app}},
+        "spec": {"containers": [{"name": "web", "image": "example.com/web:1"}]},
+    }
     return manifest("apps/v1", "Deployment", spec={"replicas": 0, "selector": {"matchLabels": {"app": app}}, "template": template})
 
 
@@ -80,13 +83,19 @@ def objects(cluster, tmp_path, monkeypatch):
         pytest.param(service("None"), service("10.96.0.43"), id="headless"),
         pytest.param(service("10.96.0.44", port=54), service("10.96.0.44"), id="port"),
         pytest.param(
-            manifest("v1", "Service", spec={"type": "ExternalName", "externalName": "example.com"}), service("10.96.0.45"), id="type"
+            manifest("v1", "Service", spec={"type": "ExternalName", "externalName": "example.com"}),
+            service("10.96.0.45"),
+            id="type",
         ),
         pytest.param(binding("edit"), binding("view"), id="roleRef"),
         pytest.param(deployment("other"), deployment("web"), id="selector"),
         pytest.param(storage_class(parameters={"a": "1"}), storage_class(parameters={"a": "2"}), id="parameters"),
         pytest.param(storage_class(reclaimPolicy="Delete"), storage_class(reclaimPolicy="Retain"), id="reclaimPolicy"),
-        pytest.param(manifest("v1", "ConfigMap", immutable=True, data={"a": "1"}), manifest("v1", "ConfigMap", data={"a": "2"}), id="data"),
+        pytest.param(
+            manifest("v1", "ConfigMap", immutable=True, data={"a": "1"}),
+            manifest("v1", "ConfigMap", data={"a": "2"}),
+            id="data",
+        ),
     ],
 )
 def test_object_is_replaced_once_and_a_copy_is_kept(objects, existing, wanted, tmp_path):
@@ -109,10 +118,18 @@ def test_object_is_replaced_once_and_a_copy_is_kept(objects, existing, wanted, t
         pytest.param(binding("edit"), binding("view"), {"replace": False}, "roleRef.*delete rolebinding", id="of the user"),
         pytest.param(binding("edit"), binding("view"), {"manager": "new"}, "roleRef.*delete rolebinding", id="never applied"),
         pytest.param(
-            {**binding("edit"), "metadata": {"labels": {_replacement.MANAGED_BY: "Helm"}}}, binding("view"), {}, "Helm", id="Helm"
+            {**binding("edit"), "metadata": {"labels": {_replacement.MANAGED_BY: "Helm"}}},
+            binding("view"),
+            {},
+            "Helm",
+            id="Helm",
         ),
         pytest.param(
-            {**binding("edit"), "metadata": {"finalizers": ["example.com/a"]}}, binding("view"), {}, "example.com/a", id="finalizer"
+            {**binding("edit"), "metadata": {"finalizers": ["example.com/a"]}},
+            binding("view"),
+            {},
+            "example.com/a",
+            id="finalizer",
         ),
         pytest.param(claim("ReadWriteOnce"), claim("ReadWriteMany"), {}, "hold data", id="data"),
         pytest.param(service("10.96.0.46"), service("10.96.0.1"), {}, "default/kubernetes", id="address is taken"),

@@ -20,7 +20,11 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.filter.artifact_packages import artifact_packages
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RunMemory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver
 from tests.self_signed import write_certificate
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -300,8 +304,8 @@ def test_both_architectures(site: Site) -> None:
     )
     assert (site.folder / f"worker1/flannel_cni/{FLANNEL_CNI}/flannel").read_bytes() == content("flannel_cni", "arm64", "flannel")
     assert (site.folder / f"worker1/cni_plugins/{CNI_PLUGINS}/portmap").read_bytes() == content("cni_plugins", "arm64", "portmap")
-    assert len(site.installed("master1")) == 17
-    assert len(site.installed("worker1")) == 13
+    assert len(site.installed("master1")) == 18
+    assert len(site.installed("worker1")) == 14
 
 
 def test_wrong_checksum_stops_the_run_for_all_hosts(site: Site, upstream: Upstream) -> None:
@@ -390,3 +394,59 @@ def test_module_without_the_role(site: Site) -> None:
     link.write_text("not managed")
     assert counts(site.run(), "host1")["changed"] == 0
     assert link.read_text() == "not managed"
+
+
+def find_crictl(extra: dict[str, Any], runtime: str = "containerd") -> list[_plan.Artifact]:
+    target = _plan.Target(frozenset({"node", runtime}), VERSIONS, "amd64", "/opt", images=False)
+    return [artifact for artifact in _plan.expand(artifact_packages(extra), target) if artifact.file == "crictl"]
+
+
+@pytest.mark.parametrize(
+    ("extra", "runtime", "packages"),
+    [
+        ({}, "docker", ["cri_tools"]),
+        ({}, "crio", ["crio"]),
+        ({"crictl": {"version": "1.30.0", "files": {"crictl": {"link": True}}}}, "containerd", ["crictl"]),
+        ({"cni_plugins": {"url": "https://example.com/cni.tgz"}}, "containerd", []),
+    ],
+)
+def test_node_gets_at_most_one_crictl(extra: dict[str, Any], runtime: str, packages: list[str]) -> None:
+    assert [artifact.package for artifact in find_crictl(extra, runtime)] == packages
+
+
+@pytest.mark.parametrize(("source", "delivery"), [("official", "push"), ("mirror", "push"), ("mirror", "pull"), ("directory", "push")])
+def test_crictl_may_be_absent_but_not_altered(
+    site: Site, upstream: Upstream, source: str, delivery: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("no_proxy", "*")
+    monkeypatch.setenv("SSL_CERT_FILE", upstream.authority)
+    [crictl] = find_crictl({"cri_tools": site._local(PACKAGES["cri_tools"])})
+    program = content("cri_tools", "amd64", "crictl")
+    settings = {
+        "source": source,
+        "delivery": delivery,
+        "mirror": upstream.mirror("amd64"),
+        "directory": str(site.folder),
+        "lock_file": str(site.lock),
+        "digests": str(site.folder / "digests.txt"),
+        "accept_unpinned": [],
+    }
+
+    def resolve(run: str) -> list[str]:
+        memory = RunMemory(str(site.folder / run), host="w1")
+        resolver = Resolver({**settings, "cache": str(site.folder / run / "cache")}, check=False, progress=print, memory=memory)
+        return [entry.digest for entry in resolver.resolve([crictl], everything=[crictl], observed={})]
+
+    with monkeypatch.context() as empty:
+        empty.setattr(upstream, "files", {})
+        assert resolve("unpinned") == []
+        site.lock.write_text(f"{sha256(program)}  {crictl.key}\n")
+        assert resolve("absent") == []
+    (site.folder / crictl.key).parent.mkdir(parents=True)
+    (site.folder / crictl.key).write_bytes(program)
+    assert resolve("present") == [sha256(program)]
+    # With pull, the host verifies its download.
+    if delivery == "push":
+        site.lock.write_text(f"{sha256(b'other')}  {crictl.key}\n")
+        with pytest.raises(_plan.ArtifactError, match=sha256(program)):
+            resolve("altered")

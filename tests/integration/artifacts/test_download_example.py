@@ -43,6 +43,7 @@ FILES = {
     "etcd": "etcd etcdctl etcdutl",
     "containerd": "containerd containerd-shim-runc-v2 ctr",
     "runc": "runc",
+    "cri_tools": "crictl",
     "cni_plugins": "bridge firewall host-local loopback portmap",
     "flannel": "flanneld",
     "flannel_cni": "flannel",

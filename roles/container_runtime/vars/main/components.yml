@@ -8,6 +8,13 @@ __container_runtime_sockets:
   crio: /run/crio/crio.sock
   docker: /run/cri-dockerd.sock
 
+# crictl reads the file beside its binary, unless the host has an /etc/crictl.yaml. So that one stays the user's.
+__container_runtime_crictl_file:
+  path: "{{ cluster_topology.binaries['crio' if container_runtime_name == 'crio' else 'cri_tools'] }}/crictl.yaml"
+  content: "runtime-endpoint: unix://{{ container_runtime_socket }}\nimage-endpoint: unix://{{ container_runtime_socket }}\n"
+  mode: "0600"
+  restart: false
+
 container_runtime_components: "{{ __container_runtime_services + __container_runtime_images }}"
 
 __container_runtime_services: "{{ __container_runtime_containerd if container_runtime_name == 'containerd' else __container_runtime_other }}"

@@ -57,6 +57,7 @@ __workers_kubelet_components:
       - path: /etc/kubernetes/kubelet/kubeconfig
         content: "{{ __workers_kubelet_kubeconfig | to_nice_yaml(indent=2) }}"
         mode: "0600"
+      - "{{ __container_runtime_crictl_file }}"
     watch:
       - /etc/kubernetes/pki/ca.crt
     ready:

@@ -303,6 +303,8 @@ def test_each_planned_removal_is_implemented() -> None:
     )
     observed = _reset_plan.Observed(files=("/a/b",), entries={"/c/d": ()}, users=("x",), runtime=runtime)
     verbs = {step.verb for step in _reset_plan.plan(observed, delete_data=False)}
+    node = _reset_plan.Observed(units=(_reset_plan.Unit("containerd"),))
+    verbs |= {step.verb for step in _reset_plan.plan_rebuild(node, directories=[], mounts=[])}
     assert verbs == set(_reset_apply.REMOVALS)
 
 

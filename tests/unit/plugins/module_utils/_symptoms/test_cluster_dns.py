@@ -10,8 +10,7 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _pod_dns
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _cluster_dns, _reader
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _cluster_dns, _pod_dns, _reader
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import seconds_of
 
 SERVICES = [

@@ -110,4 +110,4 @@ def test_damaged_record(text):
 def test_used_packages_follow_the_kinds():
     assert _versions.used([["etcd"]]) == ["etcd"]
     found = set(_versions.used([["node", "worker", "crio", "own_network"], ["node", "docker", "own_network"]]))
-    assert found == {"kubernetes", "coredns", "pause", "cni_plugins", "crio", "docker", "cri_dockerd"}
+    assert found == {"kubernetes", "coredns", "pause", "cni_plugins", "crio", "docker", "cri_dockerd", "cri_tools"}

@@ -4,7 +4,13 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import DNS, OTHER_ADDRESS, SILENT, Answer, Symptom
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
+    DNS,
+    OTHER_ADDRESS,
+    SILENT,
+    Answer,
+    Symptom,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _findings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import Settings
 
