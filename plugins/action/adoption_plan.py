@@ -46,7 +46,7 @@ def _make_plan(goal: str, state: _plan.AdoptionState) -> _plan.AdoptionPlan:
         return _plan.plan_adoption(state)
     if goal == "rollback":
         return _plan.plan_rollback(state)
-    return _plan.plan_finish(state, _memory.read().found)
+    return _plan.plan_finish(state, _memory.read().document)
 
 
 def _check_fixed_settings(state: _plan.AdoptionState, topology: Topology, hostvars: Mapping[str, Any]) -> None:

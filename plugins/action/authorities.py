@@ -82,7 +82,7 @@ class ActionModule(_base.LocalAction):
         repair = _rotation_repair.plan(_rotation.Rotation(store, settings), cut_off)
         for step in () if self._task.check_mode else repair.steps.values():
             step.do()
-        _memory.follow(store)
+        _memory.refresh_pki(store)
         if own := [*recorded, *(step.words for step in steps)]:
             self.notes.add(kind="folder", name=store.directory, action="write", details=own, host=_journal.CONTROL_NODE)
         # It shows in no change of a host, but it is drift.

@@ -89,14 +89,14 @@ class ActionModule(_host_action.HostAction):
             warning = f"The run lock was not taken on {host}: {answer.error.rstrip('.')}."
             return {"enough": False, "warnings": [warning]}
 
-        document = _document.verified(answer.records, secrets=_memory.read().secrets)
+        document = _document.verify(answer.records, secrets=_memory.read().secrets)
         is_foreign = bool(answer.records) and document is None
         renewer = _renewer.LockRenewer(
             claim,
             host=host,
             directory=lock,
             run_script=self._run_script,
-            merge=_memory.joined,
+            merge=_memory.merge_signed,
             records=None if is_foreign else answer.records,
         )
         renewer.start(
@@ -132,13 +132,13 @@ class ActionModule(_host_action.HostAction):
         """Bring the records of the control node up to those of a host. Return the warnings of the task, if any."""
         host = arguments["host"]
         directory = _cluster_topology.of(task_vars)["directory"]
-        document = _document.verified(answer.records, secrets=_memory.read().secrets)
+        document = _document.verify(answer.records, secrets=_memory.read().secrets)
         update = _files.update(directory, document.records if document else {}, source="the cluster")
-        with _memory.changing() as memory:
+        with _memory.edit() as memory:
             memory.silent.pop(host, None)
             memory.is_outdated |= bool(update.changed)
             if document:
-                memory.found = _document.merged(memory.found, document)
+                memory.document = _document.merge(memory.document, document)
                 memory.with_records.append(host)
             elif answer.records:
                 memory.unverified.append(host)
@@ -228,5 +228,5 @@ def _describe_missing_majority(lock: LockDirectory) -> str:
 
 
 def _remember_unreachable(host: str, error: str) -> None:
-    with _memory.changing() as memory:
+    with _memory.edit() as memory:
         memory.silent[host] = error

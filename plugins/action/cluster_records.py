@@ -15,14 +15,22 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _lock_directory, _renewer
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document, _files, _memory, _version_record
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import (
+    _document,
+    _files,
+    _memory,
+    _version_record,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
 
 WAIT_SECONDS = 15
 
 
 def _has_binaries(plan: _model.Plan) -> bool:
-    """Whether the run has passed its checks, and has fetched all that its hosts lack. Only then are its versions those of the cluster."""
+    """Return whether the run has passed its checks, and has fetched all binaries that its hosts lack.
+
+    Only then are its versions those of the cluster.
+    """
     return "programs" in plan.decided or ("unchanged" in plan.decided and not plan.survey.to_compare)
 
 
@@ -39,24 +47,41 @@ class ActionModule(_base.LocalAction):
         lock = _lock_directory.get_current()
         if self._task.check_mode or not lock.read_claim() or not _memory.read().secrets:
             return {"records": []}
-        topology, plan = _cluster_topology.of(task_vars), _run_plan.load()
         try:
-            unwritten = _version_record.record(topology, hosts=set(plan.survey.hosts)) if _has_binaries(plan) else {}
-            own = _document.Document(records={**_files.advance(topology["directory"]), **unwritten})
+            records = _collect_records(_cluster_topology.of(task_vars))
         except (_local.LocalError, _record.RecordError) as error:
             raise _base.Refused(str(error)) from error
-        with _memory.changing() as memory:
-            new = _document.merged(memory.found, own)
-            if memory.checked and memory.stages != new.rotation["stages"]:
-                new = dataclasses.replace(new, rotation={"number": new.rotation["number"] + 1, "stages": memory.stages})
-            if arguments["backup"] != "none":
-                new = dataclasses.replace(new, backup={"time": int(time.time()), "keys": arguments["backup"] == "whole"})
-            if arguments["drill"] == "begun":
-                new = _document.with_drill_begun(new, now=int(time.time()))
-            elif arguments["drill"] == "passed":
-                new = _document.with_drill_passed(new, snapshot=arguments["drill_snapshot"], now=int(time.time()))
-            memory.found = new
-        lock.offer(memory.signed(), replaces_foreign=memory.checked)
-        held = lock.find_held_hosts()
-        wait_until(lambda: all(map(lock.has_seen_offer, held)), timeout=WAIT_SECONDS, poll=_renewer.POLL_SECONDS)
-        return {"records": sorted(new.records)}
+        with _memory.edit() as memory:
+            document = _document.merge(memory.document, _document.Document(records=records))
+            # The rotations in pki count for the cluster only if masters have confirmed pki.
+            if memory.checked and memory.pki.stages != document.rotation["stages"]:
+                rotation = _document.RotationStatus(number=document.rotation["number"] + 1, stages=memory.pki.stages)
+                document = dataclasses.replace(document, rotation=rotation)
+            memory.document = _with_backup_and_drill(document, arguments)
+
+        lock.offer(memory.sign_document(), replaces_foreign=memory.checked)
+        hosts = lock.find_held_hosts()
+        wait_until(lambda: all(map(lock.has_seen_offer, hosts)), timeout=WAIT_SECONDS, poll=_renewer.POLL_SECONDS)
+        return {"records": sorted(memory.document.records)}
+
+
+def _collect_records(topology: _cluster_topology.Topology) -> dict[str, str]:
+    """Record the versions of this run, and return the text of each record of the control node."""
+    plan = _run_plan.load()
+    unwritten = {}
+    if _has_binaries(plan):
+        unwritten = _version_record.record(topology, hosts=set(plan.survey.hosts))
+    return {**_files.advance(topology["directory"]), **unwritten}
+
+
+def _with_backup_and_drill(document: _document.Document, arguments: Mapping[str, Any]) -> _document.Document:
+    """Add the backup or the drill that the task reports."""
+    now = int(time.time())
+    if arguments["backup"] != "none":
+        backup = _document.BackupStatus(time=now, keys=arguments["backup"] == "whole")
+        document = dataclasses.replace(document, backup=backup)
+    if arguments["drill"] == "begun":
+        return _document.with_drill_begun(document, now=now)
+    if arguments["drill"] == "passed":
+        return _document.with_drill_passed(document, snapshot=arguments["drill_snapshot"], now=now)
+    return document

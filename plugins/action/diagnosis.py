@@ -172,8 +172,8 @@ class Diagnosis:
 
 def _why_no_plan(memory: _memory.Memory) -> str:
     """A comparison sends hosts what they should have. An outdated inventory may name a host that must no longer get it."""
-    if memory.outdated:
-        return f"site would refuse this checkout: {memory.outdated[0]['what']}"
+    if memory.findings:
+        return f"site would refuse this checkout: {memory.findings[0].what}"
     return "" if memory.checked or memory.is_new else "no master has confirmed that this checkout is up to date"
 
 

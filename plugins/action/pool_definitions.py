@@ -74,7 +74,7 @@ class ActionModule(_base.Action):
 def _record_tokens(topology: Topology, *, former: Sequence[str]) -> None:
     """Note which tokens end, before they do. The next version of a deleted pool is one after that which the witnesses have."""
     folder = topology.get("directory", "")
-    heard = [one["pools"].get("token_versions", {}) for one in _memory.read().heard if one["host"] in topology["masters"]]
+    heard = [report.pools.get("token_versions", {}) for report in _memory.read().reports if report.host in topology["masters"]]
     deleted = {pool: 1 + max([1, *(one.get(pool, 1) for one in heard)]) for pool in former}
     versions = deleted or {name: pool["token_version"] for name, pool in topology["pools"].items()}
     # A read-only folder has to keep working. The masters still know the versions of their pools.

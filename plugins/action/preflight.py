@@ -55,7 +55,7 @@ class ActionModule(_base.LocalAction):
                 applies_inventory=bool(_run_plan.load_data()["cluster"]["playbook"]["name"]),
                 upgrades=_run_plan.load().cluster.playbook.upgrades,
                 version_change=version_change(topology, hostvars, minor=arguments["minor"]) if other_version else None,
-                witnesses={one["host"]: one["settings"] for one in memory.heard if one["host"] in memory.masters},
+                witnesses={report.host: report.settings for report in memory.reports if report.host in memory.masters},
             )
         )
         errors, notes = _checks.lines(found, ERROR), _checks.lines(found, NOTE)

@@ -98,7 +98,7 @@ class ActionModule(_base.LocalAction):
         if stage == END:
             if not self._task.check_mode:
                 rotation.end(due)
-                _memory.follow(store)
+                _memory.refresh_pki(store)
             nothing = {"changed": False, "rotated": [], "expired": [], "plan": [], "postponed": "", "next": {}}
             return {**nothing, "ended": [] if self._task.check_mode else due, **_notes(behind, warnings)}
         expired = [name for name in names if rotation.has_expired(name)]

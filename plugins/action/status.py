@@ -27,7 +27,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _hardening, _page, _report, _reservation_notes
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _model as _status_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import BROKEN, HEALTHY, WARNING
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _finding
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "backup_days": {"type": "int", "default": 7},
@@ -96,6 +95,7 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, temp
     issuers = {name: store.issuer(name) for name in (_pki_model.ALL_AUTHORITIES if topology.get("pools") else _pki_model.AUTHORITIES)}
     observed = {name: _status_model.observation_of(one.get("status_host")) for name, one in variables.items()}
     folder, memory = arguments["backup_directory"], _memory.read()
+    drill = memory.document.drill
     folders = (folder, _snapshot_files.hidden(folder)) if folder else ()
     return _status_model.Facts(
         now=now,
@@ -116,10 +116,10 @@ def facts_of(arguments: Mapping[str, Any], task_vars: Mapping[str, Any], *, temp
         rotations=tuple(_rotation.unfinished(store)),
         cut_off=tuple(_rotation_repair.find(store, topology, observed)),
         snapshot=_status_model.newest_snapshot([name for one in folders if os.path.isdir(one) for name in os.listdir(one)]),
-        backup=memory.found.backup["time"],
-        backup_has_keys=memory.found.backup["keys"],
-        drill=_status_model.Drill(*(memory.found.drill[name] for name in ("time", "snapshot", "begun"))),
-        outdated=tuple(_finding.Finding(_finding.Kind[one["kind"]], one["what"], one["remedy"]) for one in memory.outdated),
+        backup=memory.document.backup["time"],
+        backup_has_keys=memory.document.backup["keys"],
+        drill=_status_model.Drill(drill["time"], drill["snapshot"], drill["begun"]),
+        outdated=tuple(memory.findings),
         pinned=_pinned(arguments["checksum_file"]),
         machines=_Machines(templar, task_vars).read(variables),
         settings=_status_model.Settings(
@@ -171,7 +171,7 @@ class _Machines:
 
 def _pinned(path: str | None) -> set[tuple[str, str]]:
     """A damaged file stops the playbooks that install binaries, but says nothing about the cluster."""
-    return {(parts[0], parts[1]) for key in _inventory_records.checksums(path or "") if len(parts := key.split("/")) > 2}
+    return {(parts[0], parts[1]) for key in _inventory_records.read_checksums(path or "") if len(parts := key.split("/")) > 2}
 
 
 def without_election(variables: Mapping[str, Any]) -> tuple[str, ...]:

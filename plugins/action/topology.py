@@ -135,17 +135,17 @@ class ActionModule(_base.LocalAction):
         settings = read.settings
         own_groups, found = _group_checks.without_foreign_leaving(groups, settings.values)
         inventory = dataclasses.replace(read.inventory, groups=own_groups)
-        inventory, replacement_problems = _inventory_records.with_replacements(inventory, folder=folder, further=arguments["replaced"])
-        inventory, expulsion_problems = _inventory_records.with_expulsions(inventory, folder=folder, further=arguments["expelled"])
-        inventory, address_problems = _inventory_records.with_addresses(inventory, folder=folder, further=arguments["addresses"])
-        checksums = _inventory_records.checksums(_state_folder.checksum_file(settings, folder=folder))
+        inventory, replacement_problems = _inventory_records.with_replacements(inventory, directory=folder, further=arguments["replaced"])
+        inventory, expulsion_problems = _inventory_records.with_expulsions(inventory, directory=folder, further=arguments["expelled"])
+        inventory, address_problems = _inventory_records.with_addresses(inventory, directory=folder, further=arguments["addresses"])
+        checksums = _inventory_records.read_checksums(_state_folder.checksum_file(settings, folder=folder))
         inventory = dataclasses.replace(inventory, image_digests=_pins.image_digests(checksums))
         store = _authority_check.store_of(settings, folder=folder)
         inventory = dataclasses.replace(inventory, asks_for_iptables=_other_tools.asks_for_iptables(read.of_other_tools))
         inventory, scale_problems = _scale_record.with_scale(inventory, store, abilities=arguments["abilities"])
         playbook = _model.Playbook(**arguments["playbook"])
         inventory, version_problems = _version_record.with_versions(
-            inventory, folder=folder, upgrades=playbook.upgrades, hosts=task_vars.get("ansible_play_hosts_all") or ()
+            inventory, directory=folder, upgrades=playbook.upgrades, hosts=task_vars.get("ansible_play_hosts_all") or ()
         )
         templates = _templates.Templates(self, task_vars)
         inventory, dns_problems = _dns_port.with_port(inventory, source=templates.source)
@@ -191,12 +191,12 @@ class ActionModule(_base.LocalAction):
             lock_problem = _run_lock.acquire(Path(folder), process=_run_lock.get_ansible_pid())
             if lock_problem:
                 return {**result, "failed": True, "msg": lock_problem}
-            _inventory_records.forget_replacements(inventory, folder=folder)
-            _inventory_records.forget_expulsions(folder=folder)
-            _inventory_records.record_addresses(inventory, folder=folder)
-        with _memory.changing() as memory:
-            memory.is_outdated, memory.secrets = bool(unknown), _memory.secrets_of(store) if store else []
-            memory.keys = dataclasses.asdict(_pki_summary.summarize(store)) if store else {}
+            _inventory_records.forget_replacements(inventory, directory=folder)
+            _inventory_records.forget_expulsions(directory=folder)
+            _inventory_records.record_addresses(inventory, directory=folder)
+        with _memory.edit() as memory:
+            memory.is_outdated, memory.secrets = bool(unknown), _memory.derive_secrets(store) if store else []
+            memory.pki = _pki_summary.summarize(store) if store else _pki_summary.PkiSummary()
             memory.installed = _versions.of_checksums(checksums)
         pools = _pool_settings.kinds_of_pools(inventory, templar=self._templar, task_vars=task_vars, folder=beside)
         # Cached facts of earlier runs have another ID and are ignored.

@@ -20,7 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _l
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _memory, _version_record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _host_report, _pki_summary, _validation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _host_report, _validation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Kind
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -56,7 +56,7 @@ class ActionModule(_host_action.HostAction):
         claim = _lock_directory.get_current().read_claim()
         if arguments["provisional"] and memory.is_outdated:
             return result
-        if claim and memory.heard_for == claim.run and not arguments["again"]:
+        if claim and memory.validated_run == claim.run and not arguments["again"]:
             return result
 
         host = arguments["host"]
@@ -71,8 +71,8 @@ class ActionModule(_host_action.HostAction):
             else:
                 report = self._fetch_report(validation.topology, arguments, task_vars)
             validation = dataclasses.replace(validation, reports=[*validation.reports, report])
-        with _memory.changing() as memory:
-            memory.heard = [dataclasses.asdict(report) for report in validation.reports]
+        with _memory.edit() as memory:
+            memory.reports = list(validation.reports)
 
         remaining_hosts = hosts[hosts.index(host) + 1 :]
         if any(validation.needs_report(name) for name in remaining_hosts):
@@ -110,10 +110,10 @@ def _load_validation(
     token_record = _files.read(topology["directory"], _tokens.FILE)
     return _validation.CheckoutValidation(
         topology=topology,
-        pki=_pki_summary.PkiSummary(**memory.keys),
-        reports=[] if is_first_host else [_host_report.from_dict(report) for report in memory.heard],
+        pki=memory.pki,
+        reports=[] if is_first_host else memory.reports,
         # The recorded stages are those from before the run, so they do not count when it asks again.
-        stages={} if arguments["again"] else memory.found.rotation["stages"],
+        stages={} if arguments["again"] else memory.document.rotation["stages"],
         tokens=_tokens.parse(token_record),
         unverified=memory.unverified,
         silent=list(memory.silent),
@@ -142,13 +142,13 @@ def _conclude(
         return {"failed": True, "msg": message}
 
     findings = [finding for finding in outcome.accepted if finding.kind != Kind.NO_WITNESS]
-    with _memory.changing() as memory:
-        memory.heard_for = run_id
+    with _memory.edit() as memory:
+        memory.validated_run = run_id
         memory.masters = list(outcome.masters)
         memory.checked = outcome.is_current
         memory.is_new = outcome.is_new
-        memory.outdated = [{**vars(finding), "kind": finding.kind.name} for finding in findings]
-        version_warnings = _version_record.follow_witnesses(topology, memory, restores=purpose == "restore")
+        memory.findings = findings
+        version_warnings = _version_record.reconcile_versions(topology, memory, restores=purpose == "restore")
     warnings = _build_warnings(outcome, purpose=purpose)
     # Other playbooks install nothing, or stop without a master.
     if purpose in ("change", "restore"):

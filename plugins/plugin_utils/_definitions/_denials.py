@@ -54,7 +54,7 @@ class Denials:
         outcome = "Their lines are added to it."
         try:
             if apply:
-                _inventory_records.add_expulsions(self.unrecorded, folder=self.folder)
+                _inventory_records.add_expulsions(self.unrecorded, directory=self.folder)
         except _local.LocalError:
             outcome = "It cannot be written."
         names = ", ".join(one.host for one in self.unrecorded)
@@ -71,7 +71,7 @@ def find(variables: Mapping[str, Any], store: _authority.AuthorityStore, *, file
     folder = str(topology.get("directory") or "") if topology else ""
     of_topology = _expulsion.parse("\n".join(topology.get("expelled", {}).values()) if topology else "")
     # Read again, because this run may have added lines since it made the topology.
-    recorded = [*of_topology, *_inventory_records.expulsions(folder)]
+    recorded = [*of_topology, *_inventory_records.read_expulsions(folder)]
     unrecorded = _expulsion.missing(recorded, denied, now=now, **_times(store, now=now)) if denied else []
     valid = sorted([*_expulsion.unexpired(recorded, now=now), *unrecorded], key=lambda one: (one.host, one.end))
     return Denials(folder, {one.host: str(one) for one in valid}, tuple(unrecorded))
@@ -79,7 +79,7 @@ def find(variables: Mapping[str, Any], store: _authority.AuthorityStore, *, file
 
 def _of_witnesses(masters: Collection[str]) -> list[str]:
     """The authorization files of the masters that the run has asked, also outside its limit."""
-    return [one["authorization"] for one in _memory.read().heard if one["host"] in masters]
+    return [report.authorization for report in _memory.read().reports if report.host in masters]
 
 
 def _times(store: _authority.AuthorityStore, *, now: float) -> dict[str, str]:

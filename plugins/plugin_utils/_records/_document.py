@@ -1,10 +1,11 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: what masters and members of etcd store for the control nodes of their cluster.
+"""Private to quorate.kubernetes: the signed document in which masters and members of etcd store the records.
 
-It is signed with a secret that is derived from the key for tokens. So a run believes neither another cluster, nor a host that only runs etcd.
-Runs of different versions read each other's documents, and so does roles/monitoring/files/host_metrics.py. A later version may only add fields.
+The secret for the signature is derived from the key for tokens. So a run believes neither another cluster, nor a host
+that only runs etcd. Runs of different versions read each other's documents, and so does
+roles/monitoring/files/host_metrics.py. A later version may only add fields.
 """
 
 from __future__ import annotations
@@ -14,69 +15,97 @@ import dataclasses
 import hmac
 import json
 from collections.abc import Iterable, Mapping
-from typing import Any
+from typing import Any, TypedDict
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
 
 
+class RotationStatus(TypedDict):
+    """The C(stages) of the unfinished rotations, and a C(number) that grows with each change of them."""
+
+    number: int
+    stages: Mapping[str, Mapping[str, str]]
+
+
+class BackupStatus(TypedDict):
+    """The C(time) of the last good backup, and whether it includes the C(keys)."""
+
+    time: int
+    keys: bool
+
+
+class DrillStatus(TypedDict):
+    """The C(time) and the C(snapshot) of the last drill that has passed, and when the last drill has C(begun).
+
+    If C(begun) is later than C(time), the last drill has not passed.
+    """
+
+    time: int
+    snapshot: str
+    begun: int
+
+
 @dataclasses.dataclass(frozen=True)
 class Document:
-    """Each part says how new it is, so the copies of several hosts can be merged.
+    """What a host stores. C(records) has the text of each record, by the name of its file.
 
-    Attributes:
-        records: the text of each record, by the name of its file.
-        rotation: C(number), which grows with each change, and the C(stages) of unfinished rotations.
-        backup: C(time) of the last good backup in seconds since the epoch, and whether it has the C(keys).
-        drill: C(time) of the last drill that has passed, its C(snapshot), and when the last drill has C(begun). If that is later, it has not passed.
+    Each part says how new it is, so the copies of several hosts can be merged. Times are seconds since the epoch.
     """
 
     records: Mapping[str, str] = dataclasses.field(default_factory=dict)
-    rotation: Mapping[str, Any] = dataclasses.field(default_factory=lambda: {"number": 0, "stages": {}})
-    backup: Mapping[str, Any] = dataclasses.field(default_factory=lambda: {"time": 0, "keys": False})
-    drill: Mapping[str, Any] = dataclasses.field(default_factory=lambda: {"time": 0, "snapshot": "", "begun": 0})
+    rotation: RotationStatus = dataclasses.field(default_factory=lambda: RotationStatus(number=0, stages={}))
+    backup: BackupStatus = dataclasses.field(default_factory=lambda: BackupStatus(time=0, keys=False))
+    drill: DrillStatus = dataclasses.field(default_factory=lambda: DrillStatus(time=0, snapshot="", begun=0))
 
 
-def merged(*documents: Document) -> Document:
-    """The newest of each part."""
+def merge(*documents: Document) -> Document:
+    """Return a document with the newest version of each part."""
     records: dict[str, str] = {}
-    for name, text in (item for one in documents for item in one.records.items()):
-        records[name] = _revision.merged(name, records.get(name, text), text)
-    return Document(
-        records=records,
-        rotation=max((one.rotation for one in documents), key=lambda one: one["number"]),
-        backup=max((one.backup for one in documents), key=lambda one: one["time"]),
-        drill={
-            **max((one.drill for one in documents), key=lambda one: one["time"]),
-            "begun": max(one.drill["begun"] for one in documents),
-        },
-    )
+    for document in documents:
+        for name, text in document.records.items():
+            records[name] = _revision.merge(name, records.get(name, text), text)
+    rotation = max(documents, key=lambda document: document.rotation["number"]).rotation
+    backup = max(documents, key=lambda document: document.backup["time"]).backup
+    drill = max(documents, key=lambda document: document.drill["time"]).drill
+    last_begun = max(document.drill["begun"] for document in documents)
+    return Document(records=records, rotation=rotation, backup=backup, drill={**drill, "begun": last_begun})
 
 
 def with_drill_begun(document: Document, *, now: int) -> Document:
-    """A drill counts as failed until it has passed, also if it is killed. The times only grow, because the clock of another control node may be ahead."""
-    return dataclasses.replace(document, drill={**document.drill, "begun": max(now, document.drill["begun"], document.drill["time"] + 1)})
+    """Return a copy in which a drill has begun. It counts as failed until it has passed, also if it is killed."""
+    drill = document.drill.copy()
+    # The times only grow, because the clock of another control node may be ahead.
+    drill["begun"] = max(now, drill["begun"], drill["time"] + 1)
+    return dataclasses.replace(document, drill=drill)
 
 
 def with_drill_passed(document: Document, *, snapshot: str, now: int) -> Document:
-    return dataclasses.replace(document, drill={**document.drill, "time": max(now, document.drill["begun"]), "snapshot": snapshot})
+    """Return a copy in which the last drill has passed."""
+    drill = document.drill.copy()
+    drill["time"] = max(now, drill["begun"])
+    drill["snapshot"] = snapshot
+    return dataclasses.replace(document, drill=drill)
 
 
-def signed(document: Document, *, secret: str) -> str:
-    """One line of JSON."""
+def sign(document: Document, *, secret: str) -> str:
+    """Return the document with its signature, as one line of JSON."""
     content = dataclasses.asdict(document)
-    return json.dumps({**content, "signature": _signature(content, secret)}, sort_keys=True)
+    signature = _compute_signature(content, secret)
+    return json.dumps({**content, "signature": signature}, sort_keys=True)
 
 
-def verified(text: str, *, secrets: Iterable[str]) -> Document | None:
-    """None unless it was signed with one of the secrets. A host may have returned anything."""
+def verify(text: str, *, secrets: Iterable[str]) -> Document | None:
+    """Parse a document. Return None unless one of the secrets has signed it. A host may have returned anything."""
     with contextlib.suppress(AttributeError, KeyError, RecursionError, TypeError, ValueError):
         content = json.loads(text)
         signature = content.pop("signature")
-        if any(hmac.compare_digest(signature, _signature(content, secret)) for secret in secrets):
+        if any(hmac.compare_digest(signature, _compute_signature(content, secret)) for secret in secrets):
             # An earlier version has written fewer fields, and a later one more.
-            return Document(**{field.name: content[field.name] for field in dataclasses.fields(Document) if field.name in content})
+            known_names = {field.name for field in dataclasses.fields(Document)}
+            return Document(**{name: value for name, value in content.items() if name in known_names})
     return None
 
 
-def _signature(content: Mapping[str, Any], secret: str) -> str:
-    return hmac.new(secret.encode(), json.dumps(content, sort_keys=True).encode(), "sha256").hexdigest()
+def _compute_signature(content: Mapping[str, Any], secret: str) -> str:
+    message = json.dumps(content, sort_keys=True)
+    return hmac.new(secret.encode(), message.encode(), "sha256").hexdigest()

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: reads and writes the records in the folder of a cluster."""
+"""Private to quorate.kubernetes: reads and writes the records in the directory of a cluster on the control node."""
 
 from __future__ import annotations
 
@@ -32,61 +32,80 @@ PARSERS: Mapping[str, Callable[[str], object]] = {
 
 
 @dataclasses.dataclass
-class Update:
-    """The records that have other entries now, and a warning for each that has lost lines of this folder."""
+class UpdateResult:
+    """The names of the records that have other entries now, and the warnings for the user."""
 
     changed: list[str] = dataclasses.field(default_factory=list)
     warnings: list[str] = dataclasses.field(default_factory=list)
 
 
-def read(folder: str, name: str) -> str:
-    """Empty if the record does not exist."""
-    return _local.text((_local.read(os.path.join(folder, name)) if folder else None) or b"")
+def read(directory: str, name: str) -> str:
+    """Return the text of a record. It is empty if the record does not exist."""
+    if not directory:
+        return ""
+    content = _local.read(os.path.join(directory, name))
+    return _local.text(content or b"")
 
 
-def write(folder: str, name: str, text: str) -> None:
+def write(directory: str, name: str, text: str) -> None:
     """Replace the entries of a record. Its comments stay."""
-    _write(folder, name, _record.with_comments(text, of=read(folder, name)))
+    old_text = read(directory, name)
+    _write_file(directory, name, _record.with_comments(text, of=old_text))
 
 
-def update(folder: str, theirs: Mapping[str, str], *, source: str) -> Update:
-    """Bring the records up to those of the cluster or of the remote."""
-    found = Update()
-    with _run_lock.lock_exclusively(folder):
-        for name in filter(theirs.__contains__, _revision.SUBJECTS):
-            ours = read(folder, name)
-            new = _revision.updated(name, ours=ours, theirs=theirs[name])
-            if new == ours or not _is_valid(name, new):
-                continue
-            before, after = set(_revision.entries(ours)), set(_revision.entries(new))
-            try:
-                if before - after and _revision.is_edited(ours):
-                    copy = f".{name}.backup-{time_stamp()}"
-                    _write(folder, copy, ours)
-                    found.warnings.append(
-                        f"{name} was older than that of {source}, and is up to date now. If you have edited it, do that again. "
-                        f"Its former content is in {os.path.join(folder, copy)}."
-                    )
-                _write(folder, name, new)
-                found.changed += [name] if before != after else []
-            except _local.LocalError:
-                # A read-only folder has to keep working. The hosts still show a member or a denial that it lacks, and runs take their versions.
-                if before != after and name != _versions.FILE:
-                    found.warnings.append(f"{name} differs from that of {source}, but cannot be written. This run uses it as it is.")
-    return found
-
-
-def advance(folder: str) -> dict[str, str]:
-    """Give each edited record its next revision. Returns all that are valid and have one."""
-    found = {}
-    with _run_lock.lock_exclusively(folder):
+def update(directory: str, theirs: Mapping[str, str], *, source: str) -> UpdateResult:
+    """Bring the records up to those of the cluster or of the backup storage. Warnings name it as C(source)."""
+    result = UpdateResult()
+    with _run_lock.lock_exclusively(directory):
         for name in _revision.SUBJECTS:
-            if (text := read(folder, name)) and _is_valid(name, text):
-                with contextlib.suppress(_local.LocalError):  # the folder may be read-only
-                    if (new := _revision.advanced(text)) != text:
-                        _write(folder, name, new)
-                    found[name] = new
-    return found
+            if name in theirs:
+                _update_record(directory, name, theirs[name], source=source, result=result)
+    return result
+
+
+def _update_record(directory: str, name: str, theirs: str, *, source: str, result: UpdateResult) -> None:
+    """Update one record, and add the outcome to C(result). If edits of the user would be lost, keep a copy first."""
+    ours = read(directory, name)
+    new_text = _revision.update(name, ours=ours, theirs=theirs)
+    if new_text == ours or not _is_valid(name, new_text):
+        return
+    old_entries = set(_revision.list_entries(ours))
+    new_entries = set(_revision.list_entries(new_text))
+    try:
+        if old_entries - new_entries and _revision.is_edited(ours):
+            copy_name = f".{name}.backup-{time_stamp()}"
+            _write_file(directory, copy_name, ours)
+            result.warnings.append(
+                f"{name} was older than that of {source}, and is up to date now. If you have edited it, do that again. "
+                f"Its former content is in {os.path.join(directory, copy_name)}."
+            )
+        _write_file(directory, name, new_text)
+    except _local.LocalError:
+        # A read-only directory has to keep working. The hosts still show a member or a ban that it lacks, and runs
+        # take their versions from the hosts.
+        if old_entries != new_entries and name != _versions.FILE:
+            result.warnings.append(
+                f"{name} differs from that of {source}, but cannot be written. This run uses it as it is."
+            )
+        return
+    if old_entries != new_entries:
+        result.changed.append(name)
+
+
+def advance(directory: str) -> dict[str, str]:
+    """Give each edited record its next revision. Return the texts of all that are valid and have a revision."""
+    records = {}
+    with _run_lock.lock_exclusively(directory):
+        for name in _revision.SUBJECTS:
+            text = read(directory, name)
+            if not text or not _is_valid(name, text):
+                continue
+            new_text = _revision.advance(text)
+            with contextlib.suppress(_local.LocalError):  # The directory may be read-only.
+                if new_text != text:
+                    _write_file(directory, name, new_text)
+                records[name] = new_text
+    return records
 
 
 def _is_valid(name: str, text: str) -> bool:
@@ -97,7 +116,8 @@ def _is_valid(name: str, text: str) -> bool:
     return True
 
 
-def _write(folder: str, name: str, text: str) -> None:
-    _local.write_private(path := os.path.join(folder, name), text.encode())
+def _write_file(directory: str, name: str, text: str) -> None:
+    path = os.path.join(directory, name)
+    _local.write_private(path, text.encode())
     if name == _revision.PINS:
         _local.set_mode(path, 0o644)

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: reads and prunes the records beside the inventory, of replaced members, expelled hosts and found addresses."""
+"""Private to quorate.kubernetes: reads and prunes the records of replaced members, expelled hosts and addresses.
+
+Each C(with_) function returns a copy of the inventory, and the problems that kept it from reading the record.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +17,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import n
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _expulsion, _record, _replacement
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _addresses,
+    _expulsion,
+    _record,
+    _replacement,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files
 
@@ -22,91 +30,107 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import
 IN_THIS_RUN = "now"
 
 
-def with_replacements(inventory: Inventory, *, folder: str, further: Mapping[str, str]) -> tuple[Inventory, list[Problem]]:
-    """Add the recorded replacements of etcd members to the inventory, and those of this run."""
+def with_replacements(
+    inventory: Inventory, *, directory: str, further: Mapping[str, str]
+) -> tuple[Inventory, list[Problem]]:
+    """Add the recorded replacements of etcd members to the inventory, and the C(further) ones of this run."""
     try:
-        recorded = _replacement.parse(_files.read(folder, _replacement.FILE))
+        replacements = _replacement.parse(_files.read(directory, _replacement.FILE))
     except (_local.LocalError, _record.RecordError) as error:
-        reason = Problem(
-            place="all hosts", what=str(error), remedy=f"Correct the file, or restore the one that the playbook heal wrote: {folder}"
-        )
-        return inventory, [reason]
-    recorded += [_replacement.Replacement(str(member), str(spare), IN_THIS_RUN) for member, spare in further.items()]
-    return dataclasses.replace(inventory, replacements=tuple(recorded)), []
+        remedy = f"Correct the file, or restore the one that the playbook heal wrote: {directory}"
+        return inventory, [Problem(place="all hosts", what=str(error), remedy=remedy)]
+    for member, spare in further.items():
+        replacements.append(_replacement.Replacement(str(member), str(spare), IN_THIS_RUN))
+    return dataclasses.replace(inventory, replacements=tuple(replacements)), []
 
 
-def forget_replacements(inventory: Inventory, *, folder: str) -> None:
+def forget_replacements(inventory: Inventory, *, directory: str) -> None:
     """Remove replacements from the record that the inventory contains by now."""
-    recorded = [one for one in inventory.replacements if one.time != IN_THIS_RUN]
-    left = _replacement.remaining(members=inventory.named_members, replacements=recorded)
-    if left != recorded:
-        _files.write(folder, _replacement.FILE, _replacement.render(left, settled=[one for one in recorded if one not in left]))
+    recorded = [replacement for replacement in inventory.replacements if replacement.time != IN_THIS_RUN]
+    remaining = _replacement.remaining(members=inventory.named_members, replacements=recorded)
+    if remaining != recorded:
+        settled = [replacement for replacement in recorded if replacement not in remaining]
+        _files.write(directory, _replacement.FILE, _replacement.render(remaining, settled=settled))
 
 
-def with_expulsions(inventory: Inventory, *, folder: str, further: Iterable[str]) -> tuple[Inventory, list[Problem]]:
-    """Add the recorded expelled hosts to the inventory, and those of this run."""
+def with_expulsions(inventory: Inventory, *, directory: str, further: Iterable[str]) -> tuple[Inventory, list[Problem]]:
+    """Add the recorded expelled hosts to the inventory, and the C(further) ones of this run."""
     try:
-        recorded = expulsions(folder)
+        recorded = read_expulsions(directory)
     except (_local.LocalError, _record.RecordError) as error:
-        return inventory, [
-            Problem(
-                place="all hosts", what=str(error), remedy=f"Correct the file, or restore the one that the playbook remove wrote: {folder}"
-            )
-        ]
+        remedy = f"Correct the file, or restore the one that the playbook remove wrote: {directory}"
+        return inventory, [Problem(place="all hosts", what=str(error), remedy=remedy)]
     now = time.time()
-    unexpired = _expulsion.unexpired(recorded, now=now)
-    known = {one.host for one in unexpired}
-    new = [
-        _expulsion.expelled(node, now=now, days=inventory.of(host, "pki_certificate_days", 0))
-        for node, host in {node_name(name.strip()): name.strip() for name in further}.items()
-        if node not in known
-    ]
-    return dataclasses.replace(inventory, expulsions=(*unexpired, *new)), []
+    expulsions = list(_expulsion.unexpired(recorded, now=now))
+    already_expelled = {expulsion.host for expulsion in expulsions}
+    hosts_by_node = {node_name(name.strip()): name.strip() for name in further}
+    for node, host in hosts_by_node.items():
+        if node not in already_expelled:
+            days = inventory.of(host, "pki_certificate_days", 0)
+            expulsions.append(_expulsion.expelled(node, now=now, days=days))
+    return dataclasses.replace(inventory, expulsions=tuple(expulsions)), []
 
 
-def forget_expulsions(*, folder: str) -> None:
+def forget_expulsions(*, directory: str) -> None:
     """Remove hosts from the record whose certificates have expired long ago."""
-    recorded = expulsions(folder)
-    left = _expulsion.needed(recorded, now=time.time())
-    if left != recorded:
-        _files.write(folder, _expulsion.FILE, _expulsion.render(left))
+    recorded = read_expulsions(directory)
+    remaining = _expulsion.needed(recorded, now=time.time())
+    if remaining != recorded:
+        _files.write(directory, _expulsion.FILE, _expulsion.render(remaining))
 
 
-def expulsions(folder: str) -> list[_expulsion.Expulsion]:
-    """All lines of the record of expelled hosts, also expired ones."""
-    return _expulsion.parse(_files.read(folder, _expulsion.FILE))
+def read_expulsions(directory: str) -> list[_expulsion.Expulsion]:
+    """Return all entries of the record of expelled hosts, also expired ones."""
+    return _expulsion.parse(_files.read(directory, _expulsion.FILE))
 
 
-def add_expulsions(new: Iterable[_expulsion.Expulsion], *, folder: str) -> None:
+def add_expulsions(expulsions: Iterable[_expulsion.Expulsion], *, directory: str) -> None:
     """Append lines to the record of expelled hosts. The comments of the user stay."""
-    lines = [*_files.read(folder, _expulsion.FILE).splitlines(), *map(str, new)]
-    _files.write(folder, _expulsion.FILE, "".join(f"{line}\n" for line in lines))
+    lines = _files.read(directory, _expulsion.FILE).splitlines()
+    lines.extend(str(expulsion) for expulsion in expulsions)
+    _files.write(directory, _expulsion.FILE, "".join(f"{line}\n" for line in lines))
 
 
-def with_addresses(inventory: Inventory, *, folder: str, further: Mapping[str, str]) -> tuple[Inventory, list[Problem]]:
-    """Add the recorded addresses to the inventory, and those that this run has found."""
+def with_addresses(
+    inventory: Inventory, *, directory: str, further: Mapping[str, str]
+) -> tuple[Inventory, list[Problem]]:
+    """Add the recorded addresses to the inventory, and the C(further) ones that this run has found."""
     try:
-        recorded = _addresses.parse(_files.read(folder, _addresses.FILE))
+        recorded = _addresses.parse(_files.read(directory, _addresses.FILE))
     except (_local.LocalError, _record.RecordError) as error:
-        return inventory, [Problem(place="all hosts", what=str(error), remedy=f"Correct the file, or delete it and run site: {folder}")]
+        remedy = f"Correct the file, or delete it and run site: {directory}"
+        return inventory, [Problem(place="all hosts", what=str(error), remedy=remedy)]
     return dataclasses.replace(inventory, found_addresses={**recorded, **further}), []
 
 
-def record_addresses(inventory: Inventory, *, folder: str) -> None:
+def record_addresses(inventory: Inventory, *, directory: str) -> None:
     """Write the found addresses, without those of hosts that have got a node_address.
 
-    A host that the inventory lacks keeps its line until another one has its address, because this may be an outdated copy of the inventory.
+    A host that the inventory lacks keeps its line until another one has its address, because this may be an outdated
+    copy of the inventory.
     """
-    hosts, found = {*inventory.hosts, *inventory.leaving}, inventory.found_addresses
-    taken = {inventory.address(host) for host in hosts} if found.keys() - hosts else set()
-    left = {host: one for host, one in found.items() if (not inventory.of(host, "node_address", "") if host in hosts else one not in taken)}
-    if left != _addresses.parse(_files.read(folder, _addresses.FILE)):
-        _files.write(folder, _addresses.FILE, _addresses.render(left))
+    hosts = {*inventory.hosts, *inventory.leaving}
+    unknown_hosts = inventory.found_addresses.keys() - hosts
+    used_addresses = {inventory.address(host) for host in hosts} if unknown_hosts else set()
+    addresses = {}
+    for host, address in inventory.found_addresses.items():
+        if host in unknown_hosts and address in used_addresses:
+            continue
+        if host in hosts and inventory.of(host, "node_address", ""):
+            continue
+        addresses[host] = address
+    recorded = _addresses.parse(_files.read(directory, _addresses.FILE))
+    if addresses != recorded:
+        _files.write(directory, _addresses.FILE, _addresses.render(addresses))
 
 
-def checksums(path: str) -> dict[str, str]:
-    """The entries of the checksum file. A run that installs refuses a damaged file before any change. The others go on."""
+def read_checksums(path: str) -> dict[str, str]:
+    """Return the entries of the checksum file, or none if it is damaged.
+
+    A run that installs something refuses a damaged file later, before any change. The others go on.
+    """
     try:
-        return _pins.parse_lock(_local.text((_local.read(path) if path else None) or b""), path)
+        content = _local.read(path) if path else None
+        return _pins.parse_lock(_local.text(content or b""), path)
     except (_local.LocalError, ArtifactError):
         return {}

@@ -1,10 +1,11 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: tells an edited record from an outdated one.
+"""Private to quorate.kubernetes: tells an edited record from an outdated one, and merges two copies of a record.
 
-A comment in each record names the revision that it is based on. It stays in the file, so it is also right after Git has brought back an old version.
-It also names the last revisions before. They tell a later revision from one that another run has made side by side.
+A comment in each record names the revision that it is based on. The comment is part of the file, so it is also right
+after Git has brought back an old version. It also names the last revisions before. They tell a later revision from a
+concurrent one, which another run has made from the same base.
 """
 
 from __future__ import annotations
@@ -14,7 +15,13 @@ import re
 from collections.abc import Callable, Mapping
 from typing import NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _expulsion, _replacement, _tokens, _versions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _addresses,
+    _expulsion,
+    _replacement,
+    _tokens,
+    _versions,
+)
 
 PINS = "artifacts.lock.txt"
 
@@ -26,86 +33,121 @@ SUBJECTS: Mapping[str, Callable[[list[str]], list[str]]] = {
     _tokens.FILE: lambda words: words[:1],
     _versions.FILE: lambda words: words[:1],
 }
-"""The records, and which words of a line say what it is about."""
+"""For each record, a function that picks the words which say what a line is about, such as the name of a host."""
 
-MARK = re.compile(r"^# Revision (\d{1,9}) \(([0-9a-f]{8})\).*\n?", re.MULTILINE)
-EARLIER = re.compile(r"^# Revision \d.* It follows (.*)\.", re.MULTILINE)
-REMEMBERED = 5
-"""So many numbers of earlier revisions are named."""
+REVISION_COMMENT = re.compile(r"^# Revision (\d{1,9}) \(([0-9a-f]{8})\).*\n?", re.MULTILINE)
+ANCESTOR_LIST = re.compile(r"^# Revision \d.* It follows (.*)\.", re.MULTILINE)
+ANCESTOR = re.compile(r"\b(\d{1,9}) ([0-9a-f]{8})\b")
+MAX_ANCESTOR_DEPTH = 5
+"""The comment names the earlier revisions this many numbers back."""
 
 
 class Revision(NamedTuple):
-    """The digest tells the revisions of two runs apart that worked side by side."""
+    """A version of a record. Concurrent revisions may have the same number, but differ in the digest."""
 
     number: int = 0
     digest: str = ""
 
 
-def of(text: str) -> Revision:
-    return max((Revision(int(number), digest) for number, digest in MARK.findall(text)), default=Revision())
+def parse_revision(text: str) -> Revision:
+    """Return the latest revision that a record names, or revision 0 if it names none."""
+    revisions = [Revision(int(number), digest) for number, digest in REVISION_COMMENT.findall(text)]
+    return max(revisions, default=Revision())
 
 
-def entries(text: str) -> list[str]:
-    """The lines that have an effect."""
-    return [" ".join(words) for line in text.splitlines() if (words := line.partition("#")[0].split())]
+def list_entries(text: str) -> list[str]:
+    """Return the lines that have an effect, without comments and with single spaces."""
+    entries = []
+    for line in text.splitlines():
+        words = line.partition("#")[0].split()
+        if words:
+            entries.append(" ".join(words))
+    return entries
 
 
 def is_edited(text: str) -> bool:
-    return of(text).digest != _digest(text)
+    """Return whether the entries have changed since the record got its revision."""
+    return parse_revision(text).digest != _hash_entries(text)
 
 
-def advanced(text: str) -> str:
-    """The record as the next revision, if it was edited."""
+def advance(text: str) -> str:
+    """Return the record as the next revision if it was edited, and unchanged otherwise."""
     if not is_edited(text):
         return text
-    number = of(text).number + 1
-    earlier = ", ".join(f"{one.number} {one.digest}" for one in sorted(_lineage(text)) if one.digest and one.number >= number - REMEMBERED)
-    mark = f"# Revision {number} ({_digest(text)}) of this record in the cluster. Keep this line."
-    return f"{mark}{earlier and f' It follows {earlier}.'}\n{MARK.sub('', text)}"
-
-
-def updated(name: str, *, ours: str, theirs: str) -> str:
-    """Our copy of a record, if it is based on theirs or on a later one. Otherwise theirs, with the lines that only we have added.
-
-    Of two revisions that were made side by side, no line is lost. The result has the comments of both, so it is based on both.
-    """
-    if ours and _is_based_on(ours, of(theirs)):
-        return ours
-    side_by_side = not _is_based_on(theirs, of(ours))
-    if side_by_side and of(ours).number > of(theirs).number:
-        ours, theirs = theirs, ours
-    subject, has_news = SUBJECTS[name], is_edited(ours) or side_by_side
-    known = {tuple(subject(line.split())) for line in entries(theirs)}
-    kept = [
-        line
-        for line in ours.splitlines()
-        for entry in entries(line)
-        # Our inventory may not have that replacement yet.
-        if tuple(subject(entry.split())) not in known and (has_news or entry in _replacement.settled(theirs))
+    number = parse_revision(text).number + 1
+    comment = f"# Revision {number} ({_hash_entries(text)}) of this record in the cluster. Keep this line."
+    ancestors = [
+        f"{ancestor.number} {ancestor.digest}"
+        for ancestor in sorted(_parse_ancestors(text))
+        if ancestor.digest and ancestor.number >= number - MAX_ANCESTOR_DEPTH
     ]
-    marks = [found[0].rstrip("\r\n") for found in MARK.finditer(ours) if side_by_side]
-    return "".join(f"{line}\n" for line in (*marks, *theirs.splitlines(), *kept))
+    if ancestors:
+        comment += f" It follows {', '.join(ancestors)}."
+    body = REVISION_COMMENT.sub("", text)
+    return f"{comment}\n{body}"
 
 
-def merged(name: str, one: str, other: str) -> str:
-    """The later one of two stored revisions, or a new revision with the lines of both. A record of a later version of the collection is not read."""
-    earlier, later = sorted((one, other), key=lambda text: (of(text), len(_lineage(text)), text))
-    if name not in SUBJECTS or _is_based_on(later, of(earlier)):
+def update(name: str, *, ours: str, theirs: str) -> str:
+    """Bring our copy of a record up to theirs.
+
+    Ours stays if it is based on theirs or on a later revision. Otherwise the result is theirs, with the lines that
+    only we have added. Of two concurrent revisions, no subject is lost. The result then has the revision comments of
+    both, so it is based on both.
+    """
+    our_revision = parse_revision(ours)
+    their_revision = parse_revision(theirs)
+    if ours and _is_based_on(ours, their_revision):
+        return ours
+    are_concurrent = not _is_based_on(theirs, our_revision)
+    if are_concurrent and our_revision.number > their_revision.number:
+        return _combine(name, older=theirs, newer=ours, are_concurrent=True)
+    return _combine(name, older=ours, newer=theirs, are_concurrent=are_concurrent)
+
+
+def _combine(name: str, *, older: str, newer: str, are_concurrent: bool) -> str:
+    """Return the newer text, with the lines of the older one that it lacks and that are still needed."""
+    lines: list[str] = []
+    if are_concurrent:
+        lines.extend(match[0].rstrip("\r\n") for match in REVISION_COMMENT.finditer(older))
+    lines.extend(newer.splitlines())
+
+    pick_subject = SUBJECTS[name]
+    newer_subjects = {tuple(pick_subject(entry.split())) for entry in list_entries(newer)}
+    has_own_changes = are_concurrent or is_edited(older)
+    for line in older.splitlines():
+        for entry in list_entries(line):
+            if tuple(pick_subject(entry.split())) in newer_subjects:
+                continue
+            # A replacement that is settled in their inventory may not be in ours yet.
+            if has_own_changes or entry in _replacement.settled(newer):
+                lines.append(line)
+    return "".join(f"{line}\n" for line in lines)
+
+
+def merge(name: str, first: str, second: str) -> str:
+    """Return the later of two stored revisions, or a new revision with the lines of both if they are concurrent."""
+    earlier, later = sorted((first, second), key=lambda text: (parse_revision(text), len(_parse_ancestors(text)), text))
+    if name not in SUBJECTS:
+        # The record comes from a later version of the collection, so its lines cannot be read.
         return later
-    return advanced(updated(name, ours=earlier, theirs=later))
+    if _is_based_on(later, parse_revision(earlier)):
+        return later
+    return advance(update(name, ours=earlier, theirs=later))
 
 
-def _lineage(text: str) -> set[Revision]:
-    """The revisions that a record is known to be based on."""
-    named = [*MARK.findall(text), *re.findall(r"\b(\d{1,9}) ([0-9a-f]{8})\b", " ".join(EARLIER.findall(text)))]
-    return {Revision(int(number), digest) for number, digest in named} or {Revision()}
+def _parse_ancestors(text: str) -> set[Revision]:
+    """Return the revisions that a record is known to be based on, including its own."""
+    ancestor_lists = " ".join(ANCESTOR_LIST.findall(text))
+    matches = REVISION_COMMENT.findall(text) + ANCESTOR.findall(ancestor_lists)
+    return {Revision(int(number), digest) for number, digest in matches} or {Revision()}
 
 
 def _is_based_on(text: str, revision: Revision) -> bool:
-    """A revision that is older than all that the record names counts as one of them."""
-    lineage = _lineage(text)
-    return revision in lineage or revision.number < min(lineage).number
+    """Return whether a revision is an ancestor of a record. One that is older than all named ones counts as such."""
+    ancestors = _parse_ancestors(text)
+    return revision in ancestors or revision.number < min(ancestors).number
 
 
-def _digest(text: str) -> str:
-    return hashlib.sha256("\n".join(entries(text)).encode()).hexdigest()[:8]
+def _hash_entries(text: str) -> str:
+    content = "\n".join(list_entries(text))
+    return hashlib.sha256(content.encode()).hexdigest()[:8]

@@ -1,11 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: reads and writes the record of the versions in force."""
+"""Private to quorate.kubernetes: reads and writes the record of the versions that a cluster runs."""
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
 from collections.abc import Collection, Iterator, Sequence
 
@@ -18,91 +17,136 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._mod
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._versions import FILE, KUBERNETES
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _memory, _revision
 
-VARIABLE, ONLY = "cluster_version", "upgrade_only"
+CLUSTER_VERSION = "cluster_version"
+UPGRADE_ONLY = "upgrade_only"
 
 
-def with_versions(inventory: Inventory, *, folder: str, upgrades: bool, hosts: Collection[str]) -> tuple[Inventory, list[Problem]]:
+def with_versions(
+    inventory: Inventory, *, directory: str, upgrades: bool, hosts: Collection[str]
+) -> tuple[Inventory, list[Problem]]:
     """Add the versions that the inventory does not name. C(hosts) are those within the limit of the run."""
     memory = _memory.read()
     try:
-        recorded = _versions.parse(_text(folder, memory)) or memory.versions
+        recorded = _versions.parse(_read_newest(directory, memory)) or memory.versions
     except (_local.LocalError, _record.RecordError) as error:
-        remedy = f"Correct the file, or delete it, and the run takes the copy that the cluster has: {folder}"
+        remedy = f"Correct the file, or delete it, and the run takes the copy that the cluster has: {directory}"
         return inventory, [Problem(place="all hosts", what=str(error), remedy=remedy)]
-    named = {package: str(version) for package, version in inventory.versions.items() if package != KUBERNETES}
-    if any(inventory.of(host, VARIABLE, None) is not None for host in inventory.hosts):
-        named[KUBERNETES] = str(inventory.setting(VARIABLE)).removeprefix("v")
-    only = sorted({str(package).strip() for host in inventory.hosts for package in inventory.of(host, ONLY, ())})
+
+    named = _get_named_versions(inventory)
+    only = _get_upgrade_only(inventory)
     by_upgrade = _versions.choose(named=named, recorded=recorded, renewed=only or _version.PACKAGES)
-    # Otherwise a run for one worker would leave a new etcd to the next run of site.
-    renews = upgrades and {*inventory.masters, *inventory.etcd} <= set(hosts)
-    chosen = by_upgrade if renews else _versions.choose(named=named, recorded=recorded)
-    defaults = {**inventory.defaults, **({} if KUBERNETES in named else {VARIABLE: chosen[KUBERNETES]})}
+    # Without this condition, an upgrade of one worker would leave a new etcd to the next run of site.
+    upgrades_control_plane = upgrades and {*inventory.masters, *inventory.etcd}.issubset(hosts)
+    chosen = by_upgrade if upgrades_control_plane else _versions.choose(named=named, recorded=recorded)
+
+    defaults = dict(inventory.defaults)
+    if KUBERNETES not in named:
+        defaults[CLUSTER_VERSION] = chosen[KUBERNETES]
     choice = _versions.Choice(named=named, recorded=recorded, chosen=chosen, by_upgrade=by_upgrade, only=only)
-    return dataclasses.replace(inventory, defaults=defaults, choice=choice), list(_unknown(only))
+    return dataclasses.replace(inventory, defaults=defaults, choice=choice), list(_check_package_names(only))
 
 
-def _unknown(packages: Sequence[str]) -> Iterator[Problem]:
+def _get_named_versions(inventory: Inventory) -> dict[str, str]:
+    named = {package: str(version) for package, version in inventory.versions.items() if package != KUBERNETES}
+    if any(inventory.of(host, CLUSTER_VERSION, None) is not None for host in inventory.hosts):
+        named[KUBERNETES] = str(inventory.setting(CLUSTER_VERSION)).removeprefix("v")
+    return named
+
+
+def _get_upgrade_only(inventory: Inventory) -> list[str]:
+    packages: set[str] = set()
+    for host in inventory.hosts:
+        packages.update(str(package).strip() for package in inventory.of(host, UPGRADE_ONLY, ()))
+    return sorted(packages)
+
+
+def _check_package_names(packages: Sequence[str]) -> Iterator[Problem]:
     for package in packages:
         if package not in _version.PACKAGES:
-            what = f"{ONLY} names {show(package)}, which is no package"
+            what = f"{UPGRADE_ONLY} names {show(package)}, which is no package"
             yield Problem(place="all hosts", what=what, remedy=f"Choose from {', '.join(_version.PACKAGES)}")
 
 
-def _text(folder: str, memory: _memory.Memory) -> str:
-    """The folder may be read-only, and so older than the cluster."""
-    ours, theirs = _files.read(folder, FILE), memory.found.records.get(FILE)
-    return _revision.updated(FILE, ours=ours, theirs=theirs) if theirs else ours
+def _read_newest(directory: str, memory: _memory.Memory) -> str:
+    """Return the text of the record. The directory may be read-only, and so have an older one than the cluster."""
+    ours = _files.read(directory, FILE)
+    theirs = memory.document.records.get(FILE)
+    return _revision.update(FILE, ours=ours, theirs=theirs) if theirs else ours
 
 
-def follow_witnesses(topology: Topology, memory: _memory.Memory, *, restores: bool = False) -> list[str]:
-    """Let the run compute its topology again if the cluster has other versions than it has assumed. Returns warnings."""
-    if recorded := _versions.parse(_text(topology["directory"], memory)):
-        memory.is_outdated |= recorded != topology["recorded_versions"]
+def reconcile_versions(topology: Topology, memory: _memory.Memory, *, restores: bool = False) -> list[str]:
+    """Mark the topology as outdated if the cluster has other versions than the run has assumed. Return warnings.
+
+    A cluster without a record gets its versions from the reports of its hosts.
+    """
+    recorded = _versions.parse(_read_newest(topology["directory"], memory))
+    if recorded:
+        if recorded != topology["recorded_versions"]:
+            memory.is_outdated = True
         return []
     if memory.versions or memory.is_new or topology["is_new"]:
         return []
-    said = [
-        (package, version)
-        for one in memory.heard
-        for package, _slash, version in (name.partition("/") for name in one["versions"])
-        if one["host"] in memory.masters or (one["host"] in topology["etcd"] and package == _versions.ETCD)
-    ]
-    # A worker may not decide what other hosts get. So the checksum file tells of the packages that no master runs.
-    said += [(package, version) for package, version in memory.installed.items() if package not in dict(said)]
+
+    observed = _list_observed_versions(topology, memory)
     is_named = KUBERNETES in topology["named_versions"]
-    memory.versions = _versions.of_hosts(said, kubernetes=topology["versions"][KUBERNETES] if is_named else "")
-    memory.is_outdated |= bool(memory.versions)
-    if KUBERNETES in dict(said) or (is_named and not restores):
+    named_kubernetes = topology["versions"][KUBERNETES] if is_named else ""
+    memory.versions = _versions.of_hosts(observed, kubernetes=named_kubernetes)
+    if memory.versions:
+        memory.is_outdated = True
+
+    if KUBERNETES in dict(observed):
         return []
-    if is_named:
-        unnamed = memory.versions.keys() - topology["named_versions"]
-        assumed = ", ".join(f"{one} {memory.versions[one]}" for one in topology["packages"] if one in unnamed)
-        doubt = f"Neither {FILE} nor a master tells which versions the cluster has, so the run assumes {assumed}"
-        return [f"{doubt}. If it has other ones, stop the run, and bring back this file or set cluster_versions."] if assumed else []
+    if not is_named:
+        return [
+            f"Neither {FILE} nor a master tells which version of Kubernetes the cluster has, so the run assumes "
+            f"{memory.versions[KUBERNETES]}. If it has another one, stop the run and set {CLUSTER_VERSION}."
+        ]
+    if not restores:
+        return []
+    unnamed = memory.versions.keys() - topology["named_versions"]
+    assumed = [f"{package} {memory.versions[package]}" for package in topology["packages"] if package in unnamed]
+    if not assumed:
+        return []
     return [
-        f"Neither {FILE} nor a master tells which version of Kubernetes the cluster has, so the run assumes {memory.versions[KUBERNETES]}. "
-        f"If it has another one, stop the run and set {VARIABLE}."
+        f"Neither {FILE} nor a master tells which versions the cluster has, so the run assumes {', '.join(assumed)}. "
+        "If it has other ones, stop the run, and bring back this file or set cluster_versions."
     ]
+
+
+def _list_observed_versions(topology: Topology, memory: _memory.Memory) -> list[tuple[str, str]]:
+    """Return pairs of package and version. Masters count for all packages, and members only for etcd."""
+    observed = []
+    for report in memory.reports:
+        for entry in report.versions:
+            package, _slash, version = entry.partition("/")
+            if report.host in memory.masters or (report.host in topology["etcd"] and package == _versions.ETCD):
+                observed.append((package, version))
+    # A worker may not decide what other hosts get. So the checksum file gives the packages that no master runs.
+    reported = dict(observed)
+    observed.extend((package, version) for package, version in memory.installed.items() if package not in reported)
+    return observed
 
 
 def record(topology: Topology, *, hosts: Collection[str]) -> dict[str, str]:
-    """Write the versions of a run on these hosts. Returns the record for the cluster if the folder cannot keep it."""
-    folder = topology["directory"]
-    former = _text(folder, _memory.read())
-    written = _versions.parse(former)
-    # A package that is turned on later begins with the default of that time.
-    packages = {*written, *topology["packages"]}
-    recorded, chosen = (
-        {package: version for package, version in versions.items() if package in packages}
-        for versions in (written or topology["recorded_versions"], topology["versions"])
-    )
-    masters, members = ([name in hosts for name in names] for names in (topology["masters"], topology["etcd"]))
-    versions = _versions.in_force(recorded, chosen, masters=masters, members=members)
-    if versions == written or not folder:
+    """Write the versions of a run on these hosts. If the directory is read-only, return the record for the cluster."""
+    directory = topology["directory"]
+    old_text = _read_newest(directory, _memory.read())
+    old_versions = _versions.parse(old_text)
+    # Unused packages are left out, so one that is turned on later begins with the default of that time.
+    packages = {*old_versions, *topology["packages"]}
+    known_versions = old_versions or topology["recorded_versions"]
+    recorded = {package: version for package, version in known_versions.items() if package in packages}
+    chosen = {package: version for package, version in topology["versions"].items() if package in packages}
+    masters_in_run = [name in hosts for name in topology["masters"]]
+    members_in_run = [name in hosts for name in topology["etcd"]]
+    versions = _versions.in_force(recorded, chosen, masters=masters_in_run, members=members_in_run)
+    if versions == old_versions or not directory:
         return {}
-    text = _revision.advanced(_record.with_comments(_versions.render(versions), of=former))
-    with contextlib.suppress(_local.LocalError):
-        _local.write_private(f"{folder}/{FILE}", text.encode())
-        return {}
-    return {FILE: text}
+
+    edited_text = _record.with_comments(_versions.render(versions), of=old_text)
+    text = _revision.advance(edited_text)
+    try:
+        _local.write_private(f"{directory}/{FILE}", text.encode())
+    except _local.LocalError:
+        return {FILE: text}
+    return {}

@@ -395,7 +395,7 @@ def checkout(tmp_path, gpg):
 
 def test_command_of_the_refusal_lets_the_run_go_on(servers, gpg, checkout):
     servers.sign_runc(gpg)
-    older = _revision.advanced(f"# Ours\n{'a' * 64}  etcd/3.6.0/amd64/etcd\n")
+    older = _revision.advance(f"# Ours\n{'a' * 64}  etcd/3.6.0/amd64/etcd\n")
     checkout.file.write_text(older)
     with pytest.raises(ArtifactError) as refusal:
         checkout.fetch("kubernetes", "runc", "flannel")
@@ -416,10 +416,10 @@ def test_command_of_the_refusal_lets_the_run_go_on(servers, gpg, checkout):
     )
     assert done.stdout.count(b": OK") == 8
     # This checkout was outdated. The next run keeps the lines of both.
-    newer = _revision.advanced(f"{older}{'b' * 64}  etcd/3.6.1/amd64/etcd\n")
-    merged = _revision.updated(_revision.PINS, ours=checkout.file.read_text(), theirs=newer)
+    newer = _revision.advance(f"{older}{'b' * 64}  etcd/3.6.1/amd64/etcd\n")
+    merged = _revision.update(_revision.PINS, ours=checkout.file.read_text(), theirs=newer)
     assert _pins.parse_lock(merged, "") == {**checkout.pins(), "etcd/3.6.1/amd64/etcd": "b" * 64}
-    assert _revision.of(checkout.file.read_text()) == _revision.of(older)
+    assert _revision.parse_revision(checkout.file.read_text()) == _revision.parse_revision(older)
 
 
 @pytest.mark.long

@@ -52,7 +52,7 @@ def fetch(state, *, take_over=False):
 
 def content(state):
     files = _archive.files_of(str(state.folder)).items()
-    return {name: _revision.MARK.sub("", data.decode()) for name, data in files if not name.startswith(_state.REPLACED)}
+    return {name: _revision.REVISION_COMMENT.sub("", data.decode()) for name, data in files if not name.startswith(_state.REPLACED)}
 
 
 @pytest.fixture

@@ -35,7 +35,7 @@ def test_metrics_of_certificates_components_and_snapshots(tmp_path: Path) -> Non
     for name in states:
         (tmp_path / f"components/{name}.json").write_text("{}", encoding="utf-8")
     document = _document.Document(backup={"time": 1500, "keys": True}, drill={"time": 1600, "snapshot": "a.db", "begun": 1700})
-    (tmp_path / "records.json").write_text(_document.signed(document, secret="any"))
+    (tmp_path / "records.json").write_text(_document.sign(document, secret="any"))
     snapshots = tmp_path / "snapshots"
     snapshots.mkdir()
     for name, saved in (("20261101T000000Z.db", 1000), ("20261102T000000Z.db", 2000), (".timer.new", 3000)):

@@ -43,11 +43,11 @@ SAVED = {
 @pytest.mark.parametrize("saved", SAVED)
 @pytest.mark.parametrize("name", _revision.SUBJECTS)
 def test_record_keeps_its_entries_and_its_revision(tmp_path, name, saved):
-    for text in (RECORDS[name], _revision.advanced(RECORDS[name])):
+    for text in (RECORDS[name], _revision.advance(RECORDS[name])):
         (tmp_path / name).write_bytes(SAVED[saved](text))
         read = _files.read(str(tmp_path), name)
         assert _files.PARSERS[name](read) == _files.PARSERS[name](text)
-        assert (_revision.of(read), _revision.is_edited(read)) == (_revision.of(text), _revision.is_edited(text))
+        assert (_revision.parse_revision(read), _revision.is_edited(read)) == (_revision.parse_revision(text), _revision.is_edited(text))
 
 
 @pytest.mark.parametrize("saved", SAVED)

@@ -67,7 +67,7 @@ def find(store: _authority.AuthorityStore, **files: str) -> _denials.Denials:
 def test_denials(store: _authority.AuthorityStore, tmp_path: Path, record: str, files: dict[str, str], expected: list[str]) -> None:
     if record:
         (tmp_path / _expulsion.FILE).write_text(record, encoding="utf-8")
-    _inventory_records.forget_expulsions(folder=str(tmp_path))
+    _inventory_records.forget_expulsions(directory=str(tmp_path))
     assert list(find(store, **files).lines.values()) == expected
 
 
@@ -78,7 +78,7 @@ def test_denial_without_times_is_recorded_until_the_ca_expires(store: _authority
     assert record.read_text(encoding="utf-8") == "# ours"
     assert find(store, m1=file()).record(apply=True)
     assert record.read_text(encoding="utf-8").startswith("# ours\nw2 expelled at ")
-    [recorded] = _inventory_records.expulsions(str(tmp_path))
+    [recorded] = _inventory_records.read_expulsions(str(tmp_path))
     assert recorded.end > _expulsion.stamp(NOW + 3640 * 86400)
     assert find(store, m1=file()).record(apply=True) == []
     assert list(find(store).lines) == ["w2"]

@@ -11,15 +11,15 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import
 from tests import claims
 
 NAME = "node_addresses.txt"
-FIRST = _revision.advanced("m1 has the address 192.0.2.1\n")
+FIRST = _revision.advance("m1 has the address 192.0.2.1\n")
 
 
 def signed(text):
-    return _document.signed(_document.Document({NAME: text}), secret="team")
+    return _document.sign(_document.Document({NAME: text}), secret="team")
 
 
 def join(*texts):
-    return _document.signed(_document.merged(*(_document.verified(one, secrets=["team"]) for one in texts)), secret="team")
+    return _document.sign(_document.merge(*(_document.verify(one, secrets=["team"]) for one in texts)), secret="team")
 
 
 def test_no_line_is_lost_if_two_runs_find_an_address_each(tmp_path):
@@ -35,10 +35,10 @@ def test_no_line_is_lost_if_two_runs_find_an_address_each(tmp_path):
         renewer = _renewer.LockRenewer(claim, host="m1", directory=folder, run_script=ask, merge=join, records=records)
         renewer.start(process=os.getpid())
     for number, (worker, folder) in enumerate([*folders.items()] * 2):
-        folder.offer(signed(_revision.advanced(f"{FIRST}{worker} has the address 192.0.2.1{number % 2}\n")), replaces_foreign=True)
+        folder.offer(signed(_revision.advance(f"{FIRST}{worker} has the address 192.0.2.1{number % 2}\n")), replaces_foreign=True)
         assert wait_until(lambda folder=folder: folder.has_seen_offer("m1"), timeout=120, poll=0.05)
     for folder in folders.values():
         shutil.rmtree(folder.path)
-    record = _document.verified(stored.read_text(), secrets=["team"]).records[NAME]
-    assert sorted(line.split()[0] for line in _revision.entries(record)) == ["m1", "w1", "w2"]
+    record = _document.verify(stored.read_text(), secrets=["team"]).records[NAME]
+    assert sorted(line.split()[0] for line in _revision.list_entries(record)) == ["m1", "w1", "w2"]
     assert not _revision.is_edited(record)

@@ -8,16 +8,16 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records._document import (
     Document,
-    merged,
-    signed,
-    verified,
+    merge,
+    sign,
+    verify,
     with_drill_begun,
     with_drill_passed,
 )
 
-OLD = _revision.advanced("1  a\n")
-NEW = _revision.advanced(OLD + "2  b\n")
-TEXT = signed(Document({"a": OLD}), secret="former")
+OLD = _revision.advance("1  a\n")
+NEW = _revision.advance(OLD + "2  b\n")
+TEXT = sign(Document({"a": OLD}), secret="former")
 FORMAT = (
     '{"backup": {"keys": false, "time": 0}, "records": {}, "rotation": {"number": 0, "stages": {}}, '
     '"signature": "72f22d283d52930a29058079cb5e939a2b97ef34610b994b1413431471f74c2a"}'
@@ -25,25 +25,25 @@ FORMAT = (
 
 
 def test_any_of_the_secrets_verifies():
-    assert verified(TEXT, secrets=["current", "former"]) == Document({"a": OLD})
-    assert verified(TEXT, secrets=["current"]) is None
+    assert verify(TEXT, secrets=["current", "former"]) == Document({"a": OLD})
+    assert verify(TEXT, secrets=["current"]) is None
 
 
 def test_released_format_opens():
-    assert verified(FORMAT, secrets=["former"]) == Document()
+    assert verify(FORMAT, secrets=["former"]) == Document()
 
 
 @pytest.mark.parametrize(
     "text", ["", "[]", "5", "{}", '{"signature": 1}', '{"signature": "ä"}', TEXT.replace("1  a", "9  a"), "[" * 10**5], ids=len
 )
 def test_other_text_is_not_believed(text):
-    assert verified(text, secrets=["former"]) is None
+    assert verify(text, secrets=["former"]) is None
 
 
 def test_newest_of_each_part_counts():
     one = Document({"a": NEW, "b": OLD}, backup={"time": 5, "keys": True})
     other = Document({"a": OLD}, rotation={"number": 1, "stages": {"etcd": {}}})
-    assert merged(one, other) == merged(other, one) == Document(one.records, other.rotation, one.backup)
+    assert merge(one, other) == merge(other, one) == Document(one.records, other.rotation, one.backup)
 
 
 PASSED = with_drill_passed(with_drill_begun(Document(), now=100), snapshot="a.db", now=130)
@@ -51,18 +51,18 @@ PASSED = with_drill_passed(with_drill_begun(Document(), now=100), snapshot="a.db
 
 def test_released_versions_verify_a_document_with_a_drill():
     """They sign all other fields, and need those of their own format."""
-    content = json.loads(signed(PASSED, secret="former"))
+    content = json.loads(sign(PASSED, secret="former"))
     assert set(json.loads(FORMAT)) < set(content)
     assert content.pop("signature") == hmac.new(b"former", json.dumps(content, sort_keys=True).encode(), "sha256").hexdigest()
-    assert verified(signed(PASSED, secret="former"), secrets=["former"]) == PASSED
+    assert verify(sign(PASSED, secret="former"), secrets=["former"]) == PASSED
 
 
 @pytest.mark.parametrize("now", [pytest.param(200, id="later"), pytest.param(130, id="same second"), pytest.param(50, id="clock behind")])
 def test_last_drill_counts_also_beside_the_copy_of_a_host_that_missed_it(now):
     failed = with_drill_begun(PASSED, now=now)
-    assert merged(PASSED, failed, Document()) == merged(Document(), failed, PASSED) == failed
+    assert merge(PASSED, failed, Document()) == merge(Document(), failed, PASSED) == failed
     assert (failed.drill["time"], failed.drill["snapshot"]) == (130, "a.db")
     assert failed.drill["begun"] > failed.drill["time"]
     passed = with_drill_passed(with_drill_begun(failed, now=now), snapshot="b.db", now=now)
-    assert merged(PASSED, failed, passed) == merged(passed, failed, PASSED) == passed
+    assert merge(PASSED, failed, passed) == merge(passed, failed, PASSED) == passed
     assert passed.drill["begun"] <= passed.drill["time"]

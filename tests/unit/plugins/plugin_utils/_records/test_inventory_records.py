@@ -20,5 +20,5 @@ FOUND = {"m1": "192.0.2.1", "w1": "192.0.2.2"}
 def test_host_that_the_inventory_lacks_keeps_its_address_until_another_has_it(variables, left, tmp_path):
     (record := tmp_path / _addresses.FILE).write_text(_addresses.render(FOUND))
     inventory = Inventory({"masters": ["m1"]}, {"m1": variables}, {}, {}, found_addresses=FOUND)
-    _inventory_records.record_addresses(inventory, folder=str(tmp_path))
+    _inventory_records.record_addresses(inventory, directory=str(tmp_path))
     assert _addresses.parse(record.read_text()) == left
