@@ -30,6 +30,12 @@ options:
       - The paths of the certificates that the host has, as a list or as the keys of a dictionary.
     type: raw
     required: true
+  components:
+    description:
+      - The names of the components that are installed on the host, as a list or as the keys of a dictionary.
+      - The etcd for Events shares the certificates of the other etcd, so it is listed only if it is named here.
+    type: raw
+    default: []
 """
 
 EXAMPLES = r"""
@@ -47,22 +53,38 @@ from collections.abc import Callable, Collection
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._ports import ETCD_CLIENT, ETCD_PEER, LOOPBACK
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _ports
+
+ETCD_SERVER_CERTIFICATE = "/etc/etcd/pki/server.crt"
+ETCD_PEER_CERTIFICATE = "/etc/etcd/pki/peer.crt"
 
 
-def tls_ports(_input: Topology, *, host: str, certificates: Collection[str]) -> dict[str, str]:
+def tls_ports(_input: Topology, *, host: str, certificates: Collection[str], components: Collection[str] = ()) -> dict[str, str]:
     address = _input["hosts"][host]["address"]
     by_kind = {
-        "etcd": {f"{address}:{ETCD_CLIENT}": "/etc/etcd/pki/server.crt", f"{address}:{ETCD_PEER}": "/etc/etcd/pki/peer.crt"},
+        "etcd": {
+            f"{address}:{_ports.ETCD_CLIENT}": ETCD_SERVER_CERTIFICATE,
+            f"{address}:{_ports.ETCD_PEER}": ETCD_PEER_CERTIFICATE,
+        },
         "master": {
-            f"{LOOPBACK}:{_input['api']['port']}": "/etc/kubernetes/kube-apiserver/serving.crt",
-            f"{LOOPBACK}:10257": "/etc/kubernetes/kube-controller-manager/serving.crt",
-            f"{LOOPBACK}:10259": "/etc/kubernetes/kube-scheduler/serving.crt",
+            f"{_ports.LOOPBACK}:{_input['api']['port']}": "/etc/kubernetes/kube-apiserver/serving.crt",
+            f"{_ports.LOOPBACK}:10257": "/etc/kubernetes/kube-controller-manager/serving.crt",
+            f"{_ports.LOOPBACK}:10259": "/etc/kubernetes/kube-scheduler/serving.crt",
         },
         "node": {f"{address}:10250": "/etc/kubernetes/kubelet/serving.crt"},
         "node_metrics": {f"{address}:9100": "/etc/kubernetes/metrics-proxy/serving.crt"},
     }
-    return {port: path for kind in _input["hosts"][host]["kinds"] for port, path in by_kind.get(kind, {}).items() if path in certificates}
+    # renew_certificates may run before site has installed what the inventory asks for.
+    if "etcd-events" in components:
+        by_kind["etcd_events"] = {
+            f"{address}:{_ports.EVENTS_CLIENT}": ETCD_SERVER_CERTIFICATE,
+            f"{address}:{_ports.EVENTS_PEER}": ETCD_PEER_CERTIFICATE,
+        }
+
+    ports: dict[str, str] = {}
+    for kind in _input["hosts"][host]["kinds"]:
+        ports.update(by_kind.get(kind, {}))
+    return {port: path for port, path in ports.items() if path in certificates}
 
 
 class FilterModule:

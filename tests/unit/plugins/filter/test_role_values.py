@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
+import itertools
 from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.filter.healing_report import healing_report
 from ansible_collections.quorate.kubernetes.plugins.filter.host_preparation import host_preparation
 from ansible_collections.quorate.kubernetes.plugins.filter.image_archives import image_archives
 from ansible_collections.quorate.kubernetes.plugins.filter.tls_ports import tls_ports
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _ports
 from tests import observations
 
 PODS, HOSTS = "10.244.0.0/16", "192.0.2.0/24"
@@ -115,12 +119,45 @@ def test_tls_ports(kinds: list[str], certificates: set[str], ports: list[str]) -
     assert list(tls_ports(topology(*kinds), host="h", certificates=certificates)) == ports
 
 
-def test_tls_ports_have_certificates_that_the_role_pki_issues() -> None:
+def test_tls_ports_include_the_etcd_for_events_once_it_is_installed() -> None:
+    member = topology("etcd", "etcd_events")
+    before = tls_ports(member, host="h", certificates=Everything(), components=["etcd"])
+    after = tls_ports(member, host="h", certificates=Everything(), components=["etcd", "etcd-events"])
+    assert list(before) == ["192.0.2.11:2379", "192.0.2.11:2380"]
+    assert after == {**before, "192.0.2.11:2382": "/etc/etcd/pki/server.crt", "192.0.2.11:2383": "/etc/etcd/pki/peer.crt"}
+
+
+@pytest.fixture
+def full_topology() -> dict[str, Any]:
+    """A topology whose host has the kinds of all components in the table."""
+    kinds = set()
+    for component in _component_table.components():
+        kinds.update(component.kinds)
+    result = topology(*sorted(kinds))
+    result["hosts"]["h"]["expects"] = {"moved_ports": []}
+    return result
+
+
+def test_tls_ports_have_exactly_the_server_certificates_of_the_role_pki(full_topology) -> None:
     """A misspelt path would look like a component that is not installed, and no run would wait for it."""
-    table = (Path(__file__).resolve().parents[4] / "roles/pki/vars/main/certificates.yml").read_text(encoding="utf-8")
-    paths = tls_ports(topology("etcd", "master", "node", "node_metrics"), host="h", certificates=Everything()).values()
-    assert len(paths) == 7
-    assert [path for path in paths if path not in table] == []
+    path = Path(__file__).resolve().parents[4] / "roles/pki/vars/main/certificates.yml"
+    table = yaml.safe_load(path.read_text(encoding="utf-8"))["__pki_certificates"]
+    # A pod serves this one, not a unit.
+    del table["metrics_server"]
+    certificates = itertools.chain.from_iterable(table.values())
+    issued = {certificate["path"] for certificate in certificates if "server" in certificate["usages"]}
+    ports = tls_ports(full_topology, host="h", certificates=Everything(), components=Everything())
+    assert set(ports.values()) == issued
+
+
+def test_tls_ports_cover_each_component_that_other_hosts_connect_to(full_topology) -> None:
+    """This also finds a forgotten component that shares the certificate of another one."""
+    endpoints = tls_ports(full_topology, host="h", certificates=Everything(), components=Everything())
+    numbers = {int(endpoint.rpartition(":")[2]) for endpoint in endpoints}
+    ports = _ports.of_host(full_topology["hosts"]["h"], full_topology["api"])
+    exposed = [port for port in ports if port.protocol == "tcp" and port.address != _ports.LOOPBACK]
+    assert exposed
+    assert {port.component for port in exposed if port.number in numbers} == {port.component for port in exposed}
 
 
 @pytest.mark.parametrize(
