@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observati
 from ansible_collections.quorate.kubernetes.plugins.modules.artifacts import ARGUMENT_SPEC
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _groups, _host_action, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import Resolver, Unresolved
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _programs
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _binaries
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _preview
@@ -44,9 +44,9 @@ class ActionModule(_host_action.HostAction):
 
     def _run(self, settings: dict[str, Any], task_vars: dict[str, Any], result: dict[str, Any]) -> None:
         observation = _observation.current(task_vars)
-        wanted, everything = _programs.expand(settings, observation)
+        wanted, everything = _binaries.expand(settings, observation)
         check = self._task.check_mode or settings["state"] == "observed"
-        resolver = _programs.resolver(self, settings, host=task_vars.get("inventory_hostname", ""), check=check)
+        resolver = _binaries.build_resolver(self, settings, host=task_vars.get("inventory_hostname", ""), check=check)
         observed = observation.get("artifacts")
         if observed is None:
             observed = self._observe(settings, wanted, _plan.links(wanted, settings["links"]), task_vars, result)

@@ -14,7 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _mo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Pool
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _denials
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bans
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
@@ -62,7 +62,7 @@ class ActionModule(_base.LocalAction):
             return {"failed": True, "msg": moved}
         hosts = {name: one.get("certificates") for name, one in observed.items()}
         _foreign_certificates.refuse(store, {name: certificates or {} for name, certificates in hosts.items()})
-        denials = _denials.find(task_vars, store)
+        denials = _bans.find(task_vars, store)
         denials.refuse([host["name"] for host in known.values()] if denials.unrecorded else ())
         warnings = maker.check()
         if not arguments["restores"]:

@@ -25,7 +25,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import 
     _standalone,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._archive import File
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bundle_charts, _bundle_needs, _programs
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _binaries, _bundle_charts, _bundle_needs
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions._bundle_needs import Need
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _warning
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
@@ -60,7 +60,7 @@ class ActionModule(_base.LocalAction):
         self._display.display(f"bundle: {text}")
 
     def _needs(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], **replaced: Any) -> list[Need]:
-        found = _bundle_needs.needs(
+        found = _bundle_needs.collect_needs(
             self._templar, task_vars, architectures=arguments["architectures"], versions=arguments["versions"], replaced=replaced
         )
         if any(need.archives or need.images for need in found):
@@ -82,7 +82,7 @@ class ActionModule(_base.LocalAction):
             arguments["programs"],
             needs_rclone=_bundle_needs.needs_rclone(task_vars),
             architecture=target["architecture"],
-            helm=charts.helm(),
+            helm=charts.find_helm(),
         )
         needs = self._needs(arguments, task_vars)
         if arguments["state"] == "prepared":
@@ -91,10 +91,10 @@ class ActionModule(_base.LocalAction):
         files |= {_standalone.ARTIFACTS + key: file for key, file in self._artifacts(needs).items()}
         images = {image.directory: image for need in needs for image in need.images}
         if self._task.check_mode:
-            files |= {name: File(b"", digest) for name, digest in charts.pins().items()}
+            files |= {name: File(b"", digest) for name, digest in charts.read_pins().items()}
             unknown = [*(f"{directory}/manifest.json" for directory in images), *_packages.announced(staging)]
             return _prediction(path, files | dict.fromkeys(unknown, UNKNOWN), about)
-        files |= charts.files()
+        files |= charts.download()
         for directory, image in images.items():
             _skopeo.for_registry(image.pulled, directory=str(staging / directory), progress=self._progress)
         self._progress(f"download the Python packages for Python {target['python']} on {target['architecture']}")
@@ -121,7 +121,7 @@ class ActionModule(_base.LocalAction):
         problems: list[str] = []
         for need in needs:
             settings = {**need.settings, "digests": digests or need.settings["digests"]}
-            resolver = _programs.resolver(self, settings, host="bundle", check=self._task.check_mode)
+            resolver = _binaries.build_resolver(self, settings, host="bundle", check=self._task.check_mode)
             try:
                 found = resolver.resolve(need.files, everything=need.everything, observed={})
             except ArtifactError as error:

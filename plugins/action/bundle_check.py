@@ -65,14 +65,14 @@ class ActionModule(_base.LocalAction):
         arguments: Mapping[str, Any],
         task_vars: Mapping[str, Any],
     ) -> Iterator[str]:
-        needs = _bundle_needs.needs(
+        needs = _bundle_needs.collect_needs(
             self._templar, task_vars, architectures=arguments["architectures"], versions=arguments["versions"], replaced={}
         )
         yield from _control_problems(manifest, arguments, needs_rclone=_bundle_needs.needs_rclone(task_vars))
         yield from _artifact_problems(manifest["files"], needs)
         # Hosts use the repositories of a bundle whatever bundle_package_hosts says now.
         if repositories or arguments["packages"]:
-            names = _bundle_needs.system_packages(self._templar, task_vars)
+            names = _bundle_needs.collect_system_packages(self._templar, task_vars)
             yield from _packages.problems(repositories, names=names, architectures=arguments["architectures"])
 
 
@@ -90,7 +90,7 @@ def _artifact_problems(files: Mapping[str, str], needs: Sequence[_bundle_needs.N
 def _chart_problems(files: Mapping[str, str], charts: _bundle_charts.Charts) -> Iterator[str]:
     if charts and f"{_standalone.PROGRAMS}helm" not in files:
         yield "it lacks helm for the control node"
-    for name, pin in charts.pins().items():
+    for name, pin in charts.read_pins().items():
         if name not in files:
             yield f"it lacks {name}"
         elif pin not in ("", files[name]):

@@ -17,7 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observati
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action, _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _certificate_plan, _denials
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bans, _certificate_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _foreign_certificates, _plan, _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _preview
@@ -58,14 +58,14 @@ class ActionModule(_host_action.HostAction):
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
         observation, contacted = self._observation([*certificates, *trust], task_vars)
         _foreign_certificates.refuse(store, {task_vars.get("inventory_hostname", ""): observation["certificates"]})
-        plan = _certificate_plan.Plan(store, observation, renew_before_days=arguments["renew_before_days"], renew=arguments["renew"])
-        retired = [] if arguments["renew_only"] else _certificate_plan.retired(arguments["retired"], in_use=[*certificates, *trust])
+        plan = _certificate_plan.Planner(store, observation, renew_before_days=arguments["renew_before_days"], renew=arguments["renew"])
+        retired = [] if arguments["renew_only"] else _certificate_plan.select_retired(arguments["retired"], in_use=[*certificates, *trust])
         retiring = [f"retire {path}: it is no longer in use" for path in retired if path in observation["certificates"]]
         if arguments["renew_only"]:
-            renewals = [renewal for renewal in map(plan.renewal, certificates) if renewal]
+            renewals = [renewal for renewal in map(plan.plan_renewal, certificates) if renewal]
             certificates, trust, steps = tuple(one for one, _step in renewals), (), [step for _one, step in renewals]
         else:
-            steps = plan.steps(certificates, trust)
+            steps = plan.plan_steps(certificates, trust)
         known = {"observation": observation} if contacted else {}
         if not steps and not retiring:
             return {"changed": False, "plan": [], **known}
@@ -109,7 +109,7 @@ class ActionModule(_host_action.HostAction):
                 "certificates": [
                     {**_sent(certificate), **signed.get(certificate.path, {})} for certificate, _step in wanted.certificates_with_steps()
                 ],
-                "trust": [{**_sent(bundle), "content": _certificate_plan.bundle(store, bundle)} for bundle in wanted.trust_with_steps()],
+                "trust": [{**_sent(bundle), "content": _certificate_plan.build_trust_bundle(store, bundle)} for bundle in wanted.trust_with_steps()],
                 "retired": list(wanted.retired),
             },
             task_vars,
@@ -148,11 +148,11 @@ class Wanted:
 def _refuse_expelled(store: _authority.AuthorityStore, task_vars: Mapping[str, Any]) -> None:
     """The check of the module authorities, which renew_certificates does not run."""
     host, hosts = task_vars.get("inventory_hostname", ""), _cluster_topology.hosts_of(task_vars)
-    _denials.find(task_vars, store).refuse([hosts[host].get("name", host) if host in hosts else host])
+    _bans.find(task_vars, store).refuse([hosts[host].get("name", host) if host in hosts else host])
 
 
 def _note(notes: _journal.Notes, wanted: Wanted, store: _authority.AuthorityStore, *, retired: Sequence[str]) -> None:
-    bundles = {bundle.path: _certificate_plan.bundle(store, bundle) for bundle in wanted.trust_with_steps()}
+    bundles = {bundle.path: _certificate_plan.build_trust_bundle(store, bundle) for bundle in wanted.trust_with_steps()}
     contents = {
         **{one.path: [_sent(one), store.trusted(one.authority), step.rekey] for one, step in wanted.certificates_with_steps()},
         **{one.path: [_sent(one), bundles[one.path]] for one in wanted.trust_with_steps()},
@@ -169,7 +169,7 @@ def _predicted(wanted: Wanted, store: _authority.AuthorityStore) -> dict[str, Fi
     bundles = [bundle for bundle in wanted.trust_with_steps() if all(store.exists(authority) for authority in bundle.authorities)]
     return {
         bundle.path: {
-            "digest": hashlib.sha256(_certificate_plan.bundle(store, bundle).encode()).hexdigest(),
+            "digest": hashlib.sha256(_certificate_plan.build_trust_bundle(store, bundle).encode()).hexdigest(),
             "mode": bundle.mode,
             "owner": bundle.owner,
             "group": bundle.group,

@@ -19,6 +19,7 @@ _expressions.read_roles()
 class ActionModule(_base.LocalAction):
     """Return the first comparison that finds a difference."""
 
-    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the interface
-        found = _one_pass.first_difference(self, task_vars)
-        return {"differs": found, "phase": self.notes.task.phase, "survey": _run_plan.load_data()["survey"]["number"]}
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002
+        difference = _one_pass.find_first_difference(self, task_vars)
+        survey_number = _run_plan.load_data()["survey"]["number"]
+        return {"differs": difference, "phase": self.notes.task.phase, "survey": survey_number}

@@ -62,7 +62,7 @@ class ActionModule(_base.LocalAction):
         actions = _plan.actions(components, plans)
         action = str(arguments["action"] or _plan.host_action(actions))
         group = f"{arguments['group']}_{action}" if arguments["group"] and action != _plan.UNCHANGED else ""
-        differing = _component_definitions.differing_files(arguments["files"], observation["files"], templates)
+        differing = _component_definitions.find_differing_files(arguments["files"], observation["files"], templates)
         # In the real stages, the tasks that make these changes note them.
         if self.notes.only_compares:
             _note(self.notes, dict(zip(components, plans)), actions)

@@ -37,7 +37,7 @@ class ActionModule(_host_action.HostAction):
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         given = _arguments.validate(self, ARGUMENT_SPEC)
         machine = str(self._task.delegate_to or task_vars["inventory_hostname"])
-        names = given["names"] or _bundle_needs.system_packages(self._templar, task_vars)
+        names = given["names"] or _bundle_needs.collect_system_packages(self._templar, task_vars)
         if not names:
             return {"changed": False, "machine": machine, "distribution": "", "architecture": "", "plan": []}
         try:

@@ -61,7 +61,7 @@ class ActionModule(_base.Action):
         objects = [_objects.of_approver(topology, forget_after=arguments["forget_after"], flannel_prefix=arguments["flannel_prefix"])]
         revisions = {}
         for pool, settings in _pool_settings.of_pools(self._templar, task_vars).items():
-            renderer = _pool_definitions.Definition(self, task_vars, store=store, pool=pool)
+            renderer = _pool_definitions.PoolRenderer(self, task_vars, store=store, pool=pool)
             definition = renderer.render(settings, certificate_days=arguments["certificate_days"])
             # A preview has not made the key.
             is_new = self._task.check_mode and store.read(_authority.TOKEN_KEY) is None

@@ -121,7 +121,7 @@ class Planner:
         candidates = set(plan.cluster.only_workers).difference(plan.survey.other_version, plan.survey.renew_pods)
         candidates.difference_update(plan.survey.rebuild_runtime)
         workers = [name for name in plan.survey.nodes_to_compare if name in candidates]
-        unchanged = _alike.unchanged(self._action, self._task_vars, hosts=workers)
+        unchanged = _alike.find_unchanged(self._action, self._task_vars, hosts=workers)
         return dataclasses.replace(plan, survey=_decide.without_unchanged(plan.survey, unchanged))
 
     def differing(self, plan: _model.Plan) -> _model.Plan:

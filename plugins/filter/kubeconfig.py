@@ -52,7 +52,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions im
 
 
 def kubeconfig(_input: str, *, user: str, directory: str, authority: str = "/etc/kubernetes/pki/ca.crt") -> dict[str, Any]:
-    return _standalone.kubeconfig(_input, user=user, directory=directory, authority=authority)
+    return _standalone.build_kubeconfig(_input, user=user, directory=directory, authority=authority)
 
 
 class FilterModule:

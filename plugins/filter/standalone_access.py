@@ -42,7 +42,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions im
 
 def standalone_access(_input: Topology) -> list[dict[str, Any]]:
     of_pools = ["node", *_input["network"]["node_kinds"]] if _input["pools"] else []
-    return list(_standalone.access(of_pools=of_pools))
+    return list(_standalone.build_rbac_objects(of_pools=of_pools))
 
 
 class FilterModule:

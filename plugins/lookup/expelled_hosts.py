@@ -48,7 +48,7 @@ from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _denials
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bans
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
@@ -60,6 +60,6 @@ class LookupModule(LookupBase):
         self.set_options(direct=kwargs)
         store = _authority.AuthorityStore(str(terms[0]))
         try:
-            return [dict(_denials.find(variables or {}, store, files=self.get_option("files")).lines)]
+            return [dict(_bans.find(variables or {}, store, files=self.get_option("files")).lines)]
         except (_authority.AuthorityError, _local.LocalError, _record.RecordError) as error:
             raise AnsibleLookupError(str(error)) from error

@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: finds the workers without changes, in one process and without a task for each.
 
-Evaluating the definition of a worker costs several times as much as a task. So one stand-in is evaluated for all workers that have the same
-settings, and agree in all that this evaluation has read. This only ever concludes that a worker has no changes. In any doubt, the tasks of the
-roles compare it.
+Evaluating the definition of a worker costs several times as much as a task. So one stand-in is evaluated for all
+workers that have the same settings, and agree in all that this evaluation has read. This only ever concludes that a
+worker has no changes. In any doubt, the tasks of the roles compare it.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ import contextlib
 import dataclasses
 import functools
 import json
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from typing import Any, Literal
 
 from ansible.errors import AnsibleError
@@ -28,9 +28,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _mo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import (
+    _binaries,
     _certificate_plan,
     _component_definitions,
-    _programs,
     _stand_in,
     _views,
 )
@@ -42,7 +42,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _de
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _reader, _templates
 
 # YAML and systemd need no quotes for them, as for ordinary names and addresses.
-MARKS: Mapping[Literal["name", "address", "address_ipv6"], str] = {
+PLACEHOLDERS: Mapping[Literal["name", "address", "address_ipv6"], str] = {
     "name": "quorate-mark-of-name",
     "address": "quorate-mark-of-address",
     "address_ipv6": "quorate-mark-of-ipv6",
@@ -73,86 +73,121 @@ class Worker:
 
     @functools.cached_property
     def facts(self) -> dict[str, Any]:
-        """What the roles can read of it, with marks for its name and addresses."""
-        marks = {key: mark for key, mark in MARKS.items() if self.entry[key]}
-        return {"entry": {**self.entry, **marks}, "observation": self.observation}
+        """What the roles can read of the worker, with placeholders for its name and addresses."""
+        placeholders = {key: placeholder for key, placeholder in PLACEHOLDERS.items() if self.entry[key]}
+        return {"entry": {**self.entry, **placeholders}, "observation": self.observation}
 
-    def unmarked(self, text: str) -> Any:
-        """The data of a JSON text, with its own values for the marks."""
-        for key, mark in MARKS.items():
-            text = text.replace(mark, self.entry[key])
+    def fill_placeholders(self, text: str) -> Any:
+        """Put the name and the addresses of this worker into a JSON text, and parse it."""
+        for key, placeholder in PLACEHOLDERS.items():
+            text = text.replace(placeholder, self.entry[key])
         return json.loads(text.replace(_stand_in.HOST, self.name))
 
 
-def unchanged(action: ActionBase, task_vars: Mapping[str, Any], *, hosts: Iterable[str]) -> set[str]:
-    """Those of the hosts whose programs, certificates and components need no change."""
-    found = set()
-    pending = list(_sorted_by_settings(action, task_vars, hosts).items())
+def find_unchanged(action: ActionBase, task_vars: Mapping[str, Any], *, hosts: Iterable[str]) -> set[str]:
+    """Return those of the hosts whose binaries, certificates and components need no change."""
+    unchanged = set()
+    pending = list(_group_by_settings(action, task_vars, hosts).items())
     while pending:
         settings, workers = pending.pop()
         # The tasks of single hosts run in parallel, which is faster.
         if len(workers) == 1:
             continue
         questions: set[_views.Question] = set()
-        stand_in = stand_in_for(action, task_vars, workers, settings=json.loads(settings), questions=questions)
+        stand_in = build_stand_in(action, task_vars, workers, settings=json.loads(settings), questions=questions)
         try:
-            definition = Definition(action, stand_in)
+            definition = WorkerDefinition(action, stand_in)
         except ERRORS:
             definition = None
         # The first worker was the model. Those with other answers need another evaluation, which may ask more.
-        (answers, alike), *others = _sorted_by_answers(workers, questions).items()
-        pending += [(settings, members) for _answers, members in others]
+        groups = list(_group_by_answers(workers, questions).items())
+        answers, alike = groups[0]
+        pending += [(settings, others) for _answers, others in groups[1:]]
         if definition and _expressions.is_plain(answers):
             with contextlib.suppress(*ERRORS):
-                found |= {worker.name for worker in alike if definition.matches(worker)}
-    return found
+                unchanged |= {worker.name for worker in alike if definition.matches(worker)}
+    return unchanged
 
 
-def _sorted_by_settings(action: ActionBase, task_vars: Mapping[str, Any], hosts: Iterable[str]) -> dict[str, list[Worker]]:
-    """The running workers, by the values of their settings as JSON."""
-    topology, hostvars = _cluster_topology.of(task_vars), task_vars["hostvars"]
-    of_play = {name: task_vars[name] for name in _ansible.play_names(action) if name in task_vars}
-    # Those of all roles, because the roles of a worker read some of others. A passphrase may be costly to look up.
-    names = {name for name in _expressions.known().specs if not _reader.IN_TOPOLOGY.fullmatch(name) and "passphrase" not in name}
-    found: dict[str, list[Worker]] = {}
+def _group_by_settings(
+    action: ActionBase, task_vars: Mapping[str, Any], hosts: Iterable[str]
+) -> dict[str, list[Worker]]:
+    """Group the running workers by the values of their settings, as JSON."""
+    topology = _cluster_topology.of(task_vars)
+    hostvars = task_vars["hostvars"]
+    play_variables = {name: task_vars[name] for name in _ansible.play_names(action) if name in task_vars}
+    # The settings of all roles count, because the roles of a worker read some of others.
+    # A passphrase may be costly to look up.
+    setting_names = {
+        name
+        for name in _expressions.known().specs
+        if not _reader.IN_TOPOLOGY.fullmatch(name) and "passphrase" not in name
+    }
+    groups: dict[str, list[Worker]] = {}
     for name, observation in _observation.of_hosts(hosts, hostvars, run=topology["run"]).items():
         if not _is_at_rest(observation):
             continue
-        variables = {**_ansible.raw_variables(hostvars, name), **of_play, "hostvars": hostvars}
+        variables = {**_ansible.raw_variables(hostvars, name), **play_variables, "hostvars": hostvars}
         evaluator = _expressions.Evaluator(action._templar, variables)
-        with contextlib.suppress(_expressions.ExpressionError):
-            settings = json.dumps(plain(dict(_values(evaluator, {one: variables[one] for one in names.intersection(variables)}))))
-            if _expressions.is_plain(settings) and _expressions.OMIT not in settings:
-                found.setdefault(settings, []).append(Worker(name, topology["hosts"][name], observation, tuple(variables)))
-    return found
+        raw_settings = {setting: variables[setting] for setting in setting_names.intersection(variables)}
+        try:
+            settings = _serialize_settings(evaluator, raw_settings)
+        except _expressions.ExpressionError:
+            continue
+        if _expressions.is_plain(settings) and _expressions.OMIT not in settings:
+            worker = Worker(name, topology["hosts"][name], observation, tuple(variables))
+            groups.setdefault(settings, []).append(worker)
+    return groups
 
 
-def _sorted_by_answers(workers: Iterable[Worker], questions: Collection[_views.Question]) -> dict[str, list[Worker]]:
-    found: dict[str, list[Worker]] = {}
+def _group_by_answers(workers: Iterable[Worker], questions: Collection[_views.Question]) -> dict[str, list[Worker]]:
+    """Group the workers whose facts agree in everything that an evaluation has read."""
+    groups: dict[str, list[Worker]] = {}
     for worker in workers:
-        found.setdefault("\n".join(question.answer(worker.facts) for question in questions), []).append(worker)
-    return found
+        answers = "\n".join(question.answer(worker.facts) for question in questions)
+        groups.setdefault(answers, []).append(worker)
+    return groups
 
 
-def stand_in_for(
-    action: ActionBase, task_vars: Mapping[str, Any], workers: list[Worker], *, settings: Mapping[str, Any], questions: set[_views.Question]
+def build_stand_in(
+    action: ActionBase,
+    task_vars: Mapping[str, Any],
+    workers: list[Worker],
+    *,
+    settings: Mapping[str, Any],
+    questions: set[_views.Question],
 ) -> _stand_in.StandIn:
-    """A stand-in with the facts of the first worker. It lacks all else in which the workers could differ."""
-    topology, facts = _cluster_topology.of(task_vars), _views.Watched(workers[0].facts, questions)
-    names = {worker.name for worker in workers}
-    # Such as the list of all workers. The stand-in is in none of them.
-    common = {key: plain(value) for key, value in topology.items() if not isinstance(value, (list, dict)) or names.isdisjoint(value)}
-    hosts = _views.Partial({**{name: plain(topology["hosts"][name]) for name in topology["masters"]}, _stand_in.HOST: facts["entry"]})
-    of_task = set(task_vars).difference(_expressions.role_defaults(), _expressions.internal_names())
-    own = {
-        **_stand_in.unknown(of_task.union(*(worker.variable_names for worker in workers))),
+    """Build a stand-in with the facts of the first worker.
+
+    It lacks everything else in which the workers could differ. What the roles read of its facts is added to
+    C(questions).
+    """
+    topology = _cluster_topology.of(task_vars)
+    facts = _views.RecordingMapping(workers[0].facts, questions)
+    worker_names = {worker.name for worker in workers}
+    shared_topology = {}
+    for key, value in topology.items():
+        # The stand-in would be missing from a value that names the workers, such as the list of all nodes.
+        names_workers = isinstance(value, (list, dict)) and not worker_names.isdisjoint(value)
+        if not names_workers:
+            shared_topology[key] = plain(value)
+    hosts = {name: plain(topology["hosts"][name]) for name in topology["masters"]}
+    hosts[_stand_in.HOST] = facts["entry"]
+    shared_topology["hosts"] = _views.PartialMapping(hosts)
+
+    unknown_names = set(task_vars).difference(_expressions.role_defaults(), _expressions.internal_names())
+    for worker in workers:
+        unknown_names.update(worker.variable_names)
+    variables = {
+        **_stand_in.build_unknown_variables(unknown_names),
         **settings,
-        **_stand_in.identity(task_vars),
-        "ansible_facts": _views.Partial({_observation.FACT: facts["observation"]}),
+        **_stand_in.build_magic_variables(task_vars),
+        "ansible_facts": _views.PartialMapping({_observation.FACT: facts["observation"]}),
         "cluster_state_directory": topology["directory"],
-        "cluster_topology": _views.Partial({**common, "hosts": hosts}),
+        "cluster_topology": _views.PartialMapping(shared_topology),
     }
-    return _stand_in.StandIn(action, _expressions.Evaluator(action._templar, own).as_in_roles(()), templates=OwnTemplates)
+    evaluator = _expressions.Evaluator(action._templar, variables)
+    return _stand_in.StandIn(action, evaluator.as_in_roles(()), templates=OwnTemplates)
 
 
 def _is_at_rest(observation: Observation) -> bool:
@@ -161,9 +196,11 @@ def _is_at_rest(observation: Observation) -> bool:
     return "kubelet" in observation["components"] and not is_unfinished and not _decide.lacks_command(observation)
 
 
-def _values(evaluator: _expressions.Evaluator, given: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
-    for name, value in sorted(given.items()):
-        yield name, value if _expressions.is_plain(value) else evaluator.evaluate(value).value
+def _serialize_settings(evaluator: _expressions.Evaluator, raw_settings: Mapping[str, Any]) -> str:
+    settings = {}
+    for name, value in sorted(raw_settings.items()):
+        settings[name] = value if _expressions.is_plain(value) else evaluator.evaluate(value).value
+    return json.dumps(plain(settings))
 
 
 class OwnTemplates(_templates.Templates):
@@ -175,40 +212,49 @@ class OwnTemplates(_templates.Templates):
         return super().text(name)
 
 
-class Definition:
-    """What the tasks of the roles would want of the workers that a stand-in stands for."""
+class WorkerDefinition:
+    """The components, certificates and binaries that the roles want on all workers of a stand-in."""
 
     def __init__(self, action: ActionBase, stand_in: _stand_in.StandIn) -> None:
         self._action = action
-        self._components = json.dumps(stand_in.components())
-        self._pki = stand_in.certificates()
+        self._components_json = json.dumps(stand_in.render_components())
+        self._pki = stand_in.evaluate_certificate_arguments()
         self._store = _authority.AuthorityStore(self._pki["pki_directory"])
-        self._artifacts = stand_in.programs()
-        self._complete: dict[str, bool] = {}
+        self._artifacts = stand_in.evaluate_artifact_arguments()
+        self._has_binaries_cache: dict[str, bool] = {}
 
     def matches(self, worker: Worker) -> bool:
-        components = [_components_model.parse(entry) for entry in worker.unmarked(self._components)]
-        return (
-            not any(_components_plan.plans(components, worker.observation))
-            and self._has_certificates(worker.unmarked(json.dumps(self._pki["certificates"])), worker.observation)
-            and self._has_programs(worker.observation)
-        )
+        """Whether the observation of a worker shows all of the definition."""
+        components = [_components_model.parse(entry) for entry in worker.fill_placeholders(self._components_json)]
+        if any(_components_plan.plans(components, worker.observation)):
+            return False
+        return self._has_certificates(worker) and self._has_binaries(worker.observation)
 
-    def _has_certificates(self, entries: list[Any], observation: Observation) -> bool:
+    def _has_certificates(self, worker: Worker) -> bool:
+        entries = worker.fill_placeholders(json.dumps(self._pki["certificates"]))
         certificates, trust = _pki_model.parse(entries, self._pki["trust"])
-        plan = _certificate_plan.Plan(self._store, observation, renew_before_days=self._pki["renew_before_days"], renew=self._pki["renew"])
-        retired = _certificate_plan.retired(self._pki["retired"], in_use=[*certificates, *trust])
-        return not plan.steps(certificates, trust) and observation["certificates"].keys().isdisjoint(retired)
+        planner = _certificate_plan.Planner(
+            self._store, worker.observation, renew_before_days=self._pki["renew_before_days"], renew=self._pki["renew"]
+        )
+        if planner.plan_steps(certificates, trust):
+            return False
+        retired = _certificate_plan.select_retired(self._pki["retired"], in_use=[*certificates, *trust])
+        return worker.observation["certificates"].keys().isdisjoint(retired)
 
-    def _has_programs(self, observation: Observation) -> bool:
-        observed, settings = observation["artifacts"], self._artifacts
-        key = json.dumps([observation["platform"]["architecture"], observed], sort_keys=True)
-        if key not in self._complete:
-            wanted, everything = _programs.expand(settings, observation)
-            resolver = _programs.resolver(self._action, settings, host=_stand_in.HOST, check=bool(self._action._task.check_mode))
-            pinned = resolver.resolve(wanted, everything=everything, observed=observed)
-            files = _artifacts_plan.missing(pinned, observed)
-            wanted_links = _artifacts_plan.links((entry.artifact for entry in pinned), settings["links"])
-            links = _artifacts_plan.missing_links(wanted_links, observed, settings["destination"])
-            self._complete[key] = not (files or links or settings["refusals"])
-        return self._complete[key]
+    def _has_binaries(self, observation: Observation) -> bool:
+        key = json.dumps([observation["platform"]["architecture"], observation["artifacts"]], sort_keys=True)
+        if key not in self._has_binaries_cache:
+            self._has_binaries_cache[key] = not self._lacks_binaries(observation)
+        return self._has_binaries_cache[key]
+
+    def _lacks_binaries(self, observation: Observation) -> bool:
+        observed = observation["artifacts"]
+        settings = self._artifacts
+        wanted, everything = _binaries.expand(settings, observation)
+        is_check = bool(self._action._task.check_mode)
+        resolver = _binaries.build_resolver(self._action, settings, host=_stand_in.HOST, check=is_check)
+        files = resolver.resolve(wanted, everything=everything, observed=observed)
+        missing_files = _artifacts_plan.missing(files, observed)
+        links = _artifacts_plan.links((file.artifact for file in files), settings["links"])
+        missing_links = _artifacts_plan.missing_links(links, observed, settings["destination"])
+        return bool(missing_files or missing_links or settings["refusals"])

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the settings of the role artifacts, for tasks of other roles that fetch files on the control node."""
+"""Private to quorate.kubernetes: evaluates the settings of the role artifacts outside of that role.
+
+Tasks of other roles need them to fetch files on the control node.
+"""
 
 from __future__ import annotations
 
@@ -18,22 +21,29 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 _STAND_IN = "control-node"
 
 
-def given(templar: Any, variables: Mapping[str, Any]) -> dict[str, Any]:
-    """The values of those variables of the role that are set."""
-    evaluator, specs = _evaluator(templar, variables), _expressions.known().specs
-    return {name: evaluator.for_roles(name) for name in sorted(evaluator.given()) if name.startswith("artifacts_") and name in specs}
+def evaluate_variables(templar: Any, variables: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the values of those variables of the role that are set."""
+    evaluator = _build_evaluator(templar, variables)
+    specs = _expressions.known().specs
+    names = [name for name in sorted(evaluator.given()) if name.startswith("artifacts_") and name in specs]
+    return {name: evaluator.for_roles(name) for name in names}
 
 
-def arguments(templar: Any, variables: Mapping[str, Any], *, kinds: Sequence[str]) -> dict[str, Any]:
-    """What the role gives its module on a host of these kinds. C(variables) must include those of L(given)."""
+def build_arguments(templar: Any, variables: Mapping[str, Any], *, kinds: Sequence[str]) -> dict[str, Any]:
+    """Build the arguments that the role gives its module on a host of these kinds.
+
+    C(variables) must include those of L(evaluate_variables).
+    """
     topology = {**_cluster_topology.of(variables), "hosts": {_STAND_IN: {"kinds": list(kinds)}}}
-    evaluator = _evaluator(templar, {**variables, "inventory_hostname": _STAND_IN, _cluster_topology.FACT: topology})
-    found = evaluator.evaluate(_expressions.task_arguments("artifacts/tasks/install.yml", "artifacts"))
-    result = ArgumentSpecValidator(artifacts.ARGUMENT_SPEC).validate(found.value)
+    evaluator = _build_evaluator(
+        templar, {**variables, "inventory_hostname": _STAND_IN, _cluster_topology.FACT: topology}
+    )
+    arguments = evaluator.evaluate(_expressions.task_arguments("artifacts/tasks/install.yml", "artifacts"))
+    result = ArgumentSpecValidator(artifacts.ARGUMENT_SPEC).validate(arguments.value)
     if result.error_messages:
         raise ArtifactError(result.error_messages[0])
     return {**result.validated_parameters, "delivery": "push"}
 
 
-def _evaluator(templar: Any, variables: Mapping[str, Any]) -> _expressions.Evaluator:
+def _build_evaluator(templar: Any, variables: Mapping[str, Any]) -> _expressions.Evaluator:
     return _expressions.Evaluator(templar, {**variables, "role_path": str(_templates.ROLES / "artifacts")})

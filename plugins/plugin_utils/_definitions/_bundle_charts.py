@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: what a bundle has for the charts of an inventory. Local charts travel with the inventory."""
+"""Private to quorate.kubernetes: what a bundle has for the charts of an inventory.
+
+Local charts travel with the inventory.
+"""
 
 from __future__ import annotations
 
@@ -20,53 +23,59 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 
 
 class Charts:
-    """The enabled rows of C(addons_extra) that have a chart."""
+    """The enabled add-ons of C(addons_extra) that have a chart."""
 
     def __init__(self, templar: Any, task_vars: Mapping[str, Any], *, progress: Callable[[str], None]) -> None:
         self._setting = _expressions.Evaluator(templar, task_vars).for_roles
         self._directory = str(_cluster_topology.of(task_vars)["inventory_directory"])
         self._progress = progress
-        rows = self._setting(_addon_table.EXTRA).items()
-        self._charts = {name: Chart.of(name, row) for name, row in rows if _addon_table.is_enabled(row) and row.get("chart")}
+        addons = self._setting(_addon_table.EXTRA).items()
+        self._charts = {
+            name: Chart.of(name, addon)
+            for name, addon in addons
+            if _addon_table.is_enabled(addon) and addon.get("chart")
+        }
 
     def __bool__(self) -> bool:
         return bool(self._charts)
 
-    def helm(self) -> str:
-        """The path of this machine's Helm; empty if the inventory needs none."""
+    def find_helm(self) -> str:
+        """Return the path of this machine's Helm, or an empty string if the inventory needs none."""
         for name in self._charts:
-            with self._source(name) as source:
+            with self._open_source(name) as source:
                 return source.helm.require()
         return ""
 
-    def pins(self) -> dict[str, str]:
-        """The digest in the checksum file, or nothing, by the name of each file in a bundle."""
-        found = {}
-        for file, name in self._remote().items():
-            with self._source(name) as source:
-                found[file] = source.pinned
-        return found
+    def read_pins(self) -> dict[str, str]:
+        """Return the digest of each remote chart in the checksum file, by its path in a bundle. It may be empty."""
+        digests = {}
+        for file, name in self._index_remote_charts().items():
+            with self._open_source(name) as source:
+                digests[file] = source.pinned
+        return digests
 
-    def files(self) -> dict[str, File]:
-        """Download and pin them."""
-        found = {}
-        for file, name in self._remote().items():
-            with self._source(name) as source:
+    def download(self) -> dict[str, File]:
+        """Download and pin the remote charts, and return them by their paths in a bundle."""
+        files = {}
+        for file, name in self._index_remote_charts().items():
+            with self._open_source(name) as source:
                 content = source.downloaded()
                 source.pin(content.digest)
-                found[file] = File(content.path, content.digest)
-        return found
+                files[file] = File(content.path, content.digest)
+        return files
 
     def report(self) -> list[str]:
+        """Return the reminder that the images of charts are not collected automatically."""
         if not self._charts:
             return []
-        return [f"Of the images of charts, it has only those in bundle_images. Check this list for {show_hosts(self._charts)}."]
+        names = show_hosts(self._charts)
+        return [f"Of the images of charts, it has only those in bundle_images. Check this list for {names}."]
 
-    def _remote(self) -> dict[str, str]:
+    def _index_remote_charts(self) -> dict[str, str]:
         return {ARTIFACTS + _source.key(chart): name for name, chart in self._charts.items() if chart.is_remote}
 
     @contextlib.contextmanager
-    def _source(self, name: str) -> Iterator[_source.Source]:
+    def _open_source(self, name: str) -> Iterator[_source.Source]:
         try:
             with _helm.opened(self._setting("addons_helm"), directory=self._directory) as helm:
                 yield _source.Source(self._charts[name], self._directory, helm, self._setting, self._progress)

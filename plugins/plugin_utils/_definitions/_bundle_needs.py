@@ -11,13 +11,22 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import OF_USER, Artifact, ArtifactError
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import (
+    OF_USER,
+    Artifact,
+    ArtifactError,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _cache, _pins
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _standalone
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _artifact_settings, _programs
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _further_images, _network, _system_packages, _versions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _artifact_settings, _binaries
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _further_images,
+    _network,
+    _system_packages,
+    _versions,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _pool_settings
 
 _ANY_BUNDLE = "bundle"
@@ -55,83 +64,121 @@ class Need:
     images: tuple[Image, ...]
 
     def names(self) -> list[str]:
-        """The files that a bundle must have."""
-        names = [_standalone.ARTIFACTS + one.key for one in (*self.files, *self.archives) if not one.optional]
-        return names + [f"{image.directory}/manifest.json" for image in self.images]
+        """Return the paths of the files that a bundle must have."""
+        required = [artifact for artifact in (*self.files, *self.archives) if not artifact.optional]
+        artifacts = [_standalone.ARTIFACTS + artifact.key for artifact in required]
+        manifests = [f"{image.directory}/manifest.json" for image in self.images]
+        return artifacts + manifests
 
 
-def version_sets(topology: Topology, further: Sequence[str], *, pinned: Collection[str]) -> list[dict[str, str]]:
-    """The versions of all packages: those that run, of site, of upgrade, and of an upgrade to each further version of Kubernetes.
+def list_version_sets(topology: Topology, further: Sequence[str], *, pinned: Collection[str]) -> list[dict[str, str]]:
+    """Return each set of package versions that a bundle has to serve.
 
+    These are the versions that run, those of site, of upgrade, and of an upgrade to each further version of Kubernetes.
     C(pinned) are the files in the checksum file.
     """
     versions = topology["versions"]
-    # The cluster of an older release has no record. Its checksum file shows which defaults of that release it has installed.
-    former = _versions.UNRECORDED.get(_version.parse(versions["kubernetes"]).minor_version, {})
-    installed = {tuple(key.split("/")[:2]) for key in pinned}
-    earlier = [entry for entry in _versions.of_checksums(pinned).items() if entry[0] not in topology["named_versions"]]
-    running = topology["recorded_versions"] or dict(entry for entry in (*former.items(), *earlier) if entry in installed)
-    found = [{**versions, **running}, versions, topology["upgrade_versions"]]
+    inferred = _infer_running_versions(topology, pinned)
+    running = topology["recorded_versions"] or inferred
+    version_sets = [{**versions, **running}, versions, topology["upgrade_versions"]]
     named = {package: versions[package] for package in topology["named_versions"]}
     try:
         for version in sorted(map(_version.parse, further)):
-            _version.release(version)
-            found.append(_versions.choose(named={**named, "kubernetes": str(version)}, recorded=found[-1], renewed=_version.PACKAGES))
+            _version.release(version)  # refuses an unsupported version
+            target = {**named, "kubernetes": str(version)}
+            version_sets.append(_versions.choose(named=target, recorded=version_sets[-1], renewed=_version.PACKAGES))
     except _version.VersionError as error:
         raise ArtifactError(f"bundle_versions: {error}.") from error
-    return [one for number, one in enumerate(found) if one not in found[:number]]
+    unique_sets = []
+    for version_set in version_sets:
+        if version_set not in unique_sets:
+            unique_sets.append(version_set)
+    return unique_sets
 
 
-def needs(
-    templar: Any, task_vars: Mapping[str, Any], *, architectures: Sequence[str], versions: Sequence[str], replaced: Mapping[str, Any]
+def _infer_running_versions(topology: Topology, pinned: Collection[str]) -> dict[str, str]:
+    """Read from the checksum file which defaults an older release has installed. It kept no record of them."""
+    minor_version = _version.parse(topology["versions"]["kubernetes"]).minor_version
+    candidates = list(_versions.UNRECORDED.get(minor_version, {}).items())
+    for package, version in _versions.of_checksums(pinned).items():
+        if package not in topology["named_versions"]:
+            candidates.append((package, version))
+    installed = {tuple(key.split("/")[:2]) for key in pinned}
+    return {package: version for package, version in candidates if (package, version) in installed}
+
+
+def collect_needs(
+    templar: Any,
+    task_vars: Mapping[str, Any],
+    *,
+    architectures: Sequence[str],
+    versions: Sequence[str],
+    replaced: Mapping[str, Any],
 ) -> list[Need]:
-    """What all hosts and pools need. C(replaced) are variables that have other values than in the inventory."""
+    """Return what all hosts and pools need. C(replaced) are variables that have other values than in the inventory."""
     topology = _cluster_topology.copy_of(task_vars)
-    found, seen = [], set()
-    for given, kinds, own_architectures in _machines(templar, task_vars, topology, architectures):
-        variables = {**given, "cluster_topology": topology, **replaced}
-        own = _artifact_settings.given(templar, variables)
-        if (key := repr((own, kinds, own_architectures))) in seen:
+    needs = []
+    seen = set()
+    for machine_variables, kinds, machine_architectures in _list_machines(templar, task_vars, topology, architectures):
+        variables = {**machine_variables, "cluster_topology": topology, **replaced}
+        settings = _artifact_settings.evaluate_variables(templar, variables)
+        key = repr((settings, kinds, machine_architectures))
+        if key in seen:
             continue
         seen.add(key)
-        # Only a host can show whether its kernel supports NetworkPolicies.
-        kinds = [*kinds, _network.POLICY] if "node" in kinds and topology["network"]["policy"] == "auto" else kinds
-        near, far = (
-            _artifact_settings.arguments(templar, {**variables, **own, "artifacts_bundle": one}, kinds=kinds) for one in ("", _ANY_BUNDLE)
-        )
-        lock = _cache.LockFile(near["lock_file"] or "", _cache.Cache(near["cache"])).read()
-        sets = version_sets(topology, versions, pinned=lock)
-        found += [
-            _need(near, far, topology, {"architecture": one, "versions": chosen}, digests=_pins.image_digests(lock))
-            for one, chosen in itertools.product(own_architectures, sets)
-        ]
-    return found
+        if "node" in kinds and topology["network"]["policy"] == "auto":
+            # Only a host can show whether its kernel supports NetworkPolicies.
+            kinds = [*kinds, _network.POLICY]
+
+        online_variables = {**variables, **settings, "artifacts_bundle": ""}
+        offline_variables = {**online_variables, "artifacts_bundle": _ANY_BUNDLE}
+        online = _artifact_settings.build_arguments(templar, online_variables, kinds=kinds)
+        offline = _artifact_settings.build_arguments(templar, offline_variables, kinds=kinds)
+        checksums = _cache.LockFile(online["lock_file"] or "", _cache.Cache(online["cache"])).read()
+        version_sets = list_version_sets(topology, versions, pinned=checksums)
+        for architecture, version_set in itertools.product(machine_architectures, version_sets):
+            target = {"architecture": architecture, "versions": version_set}
+            needs.append(_build_need(online, offline, topology, target, digests=_pins.image_digests(checksums)))
+    return needs
 
 
 def needs_rclone(task_vars: Mapping[str, Any]) -> bool:
-    """An extra variable leaves the backup storage out of one run, such as on a machine that cannot reach it. The other side still has it."""
-    return bool(_cluster_topology.of(task_vars)["remote"]) or "cluster_remote" in _ansible.extra_names(task_vars["hostvars"])
+    """Whether the cluster has backup storage on the other side of the air gap."""
+    if _cluster_topology.of(task_vars)["remote"]:
+        return True
+    # An extra variable leaves the backup storage out of one run, such as on a machine that cannot reach it.
+    return "cluster_remote" in _ansible.extra_names(task_vars["hostvars"])
 
 
-def system_packages(templar: Any, task_vars: Mapping[str, Any]) -> dict[str, list[str]]:
-    """The packages that hosts may lack, for apt and for dnf. Empty if no host takes them from a bundle. The machines of pools cannot."""
-    topology, hostvars, found = _cluster_topology.of(task_vars), task_vars["hostvars"], []
+def collect_system_packages(templar: Any, task_vars: Mapping[str, Any]) -> dict[str, list[str]]:
+    """Return the packages that hosts may lack, for apt and for dnf.
+
+    The result is empty if no host takes them from a bundle. The machines of pools cannot.
+    """
+    topology = _cluster_topology.of(task_vars)
+    hostvars = task_vars["hostvars"]
+    package_lists = []
     for name, host in topology["hosts"].items():
-        given = _expressions.Evaluator(templar, {**_ansible.raw_variables(hostvars, name), "hostvars": hostvars})
-        if given.for_roles("node_packages_from_bundle"):
-            found.append(_system_packages.needed(topology, kinds=host["kinds"], of_node=given.for_roles("node_packages")))
-    return _system_packages.by_manager(found) if found else {}
+        evaluator = _expressions.Evaluator(templar, {**_ansible.raw_variables(hostvars, name), "hostvars": hostvars})
+        if evaluator.for_roles("node_packages_from_bundle"):
+            node_packages = evaluator.for_roles("node_packages")
+            package_lists.append(_system_packages.needed(topology, kinds=host["kinds"], of_node=node_packages))
+    return _system_packages.by_manager(package_lists) if package_lists else {}
 
 
-def _machines(
+def _list_machines(
     templar: Any, task_vars: Mapping[str, Any], topology: Topology, architectures: Sequence[str]
 ) -> Iterator[tuple[Mapping[str, Any], list[str], Sequence[str]]]:
-    """The variables, kinds and architectures of each host and pool."""
+    """Yield the variables, kinds and architectures of each host and pool."""
     hostvars = task_vars["hostvars"]
     for name, host in topology["hosts"].items():
         yield {**_ansible.raw_variables(hostvars, name), "hostvars": hostvars}, host["kinds"], architectures
-    for name, settings in _pool_settings.of_pools(templar, task_vars).items() if topology["pools"] else ():
-        machine = _pool_settings.evaluator(templar, task_vars, {**settings, "inventory_dir": topology["inventory_directory"]})
+    if not topology["pools"]:
+        return
+    for name, settings in _pool_settings.of_pools(templar, task_vars).items():
+        machine = _pool_settings.evaluator(
+            templar, task_vars, {**settings, "inventory_dir": topology["inventory_directory"]}
+        )
         yield (
             machine.given(),
             _pool_settings.kinds(machine, _cluster_topology.kinds_of_pools(topology)),
@@ -139,29 +186,39 @@ def _machines(
         )
 
 
-def _need(
-    near: Mapping[str, Any],
-    far: Mapping[str, Any],
+def _build_need(
+    online: Mapping[str, Any],
+    offline: Mapping[str, Any],
     topology: Topology,
     target: Mapping[str, Any],
     *,
     digests: Mapping[tuple[str, str], str],
 ) -> Need:
-    wanted, everything = _programs.expand({**far, **target, "images": True}, {}, control_node=True)
-    has_archives = near["images"] and near["source"] != "official"
-    files, archives, images = [], {}, []
-    for one in wanted:
-        image = None if far["packages"][one.package].get(OF_USER) else _image(one, topology, digests)
-        if not far["images"] and far["packages"][one.package].get("image"):
-            images += [image] if image else []
-        elif image and not one.url and not (has_archives and one.package in _version.IMAGES):
-            archives[one] = image
+    """Sort the artifacts of one architecture and one set of versions by how they get into the bundle.
+
+    C(online) and C(offline) are the arguments of the module artifacts where the bundle is made, and where it is used.
+    """
+    wanted, everything = _binaries.expand({**offline, **target, "images": True}, {}, control_node=True)
+    source_has_archives = online["images"] and online["source"] != "official"
+    files = []
+    archives = {}
+    images = []
+    for artifact in wanted:
+        package = offline["packages"][artifact.package]
+        image = None if package.get(OF_USER) else _find_image(artifact, topology, digests)
+        is_pulled_by_nodes = package.get("image") and not offline["images"]
+        is_downloadable = artifact.url or (source_has_archives and artifact.package in _version.IMAGES)
+        if is_pulled_by_nodes:
+            if image:
+                images.append(image)
+        elif image and not is_downloadable:
+            archives[artifact] = image
         else:
-            files.append(one)
-    return Need(near, tuple(files), everything, archives, tuple(images))
+            files.append(artifact)
+    return Need(online, tuple(files), everything, archives, tuple(images))
 
 
-def _image(artifact: Artifact, topology: Topology, digests: Mapping[tuple[str, str], str]) -> Image | None:
+def _find_image(artifact: Artifact, topology: Topology, digests: Mapping[tuple[str, str], str]) -> Image | None:
     name = artifact.package
     if name in _version.IMAGES:
         references = _version.IMAGES[name].references(artifact.version, digests.get((name, artifact.version), ""))

@@ -30,11 +30,16 @@ ARGUMENT_SPEC: dict[str, Any] = {
 """The arguments of the action certificates."""
 
 
-class Plan:
+class Planner:
     """Compares the state of a host with the wanted certificates and bundles."""
 
     def __init__(
-        self, store: _authority.AuthorityStore, observation: Observation, *, renew_before_days: float, renew: Sequence[str] = ()
+        self,
+        store: _authority.AuthorityStore,
+        observation: Observation,
+        *,
+        renew_before_days: float,
+        renew: Sequence[str] = (),
     ) -> None:
         self._store = store
         self._certificates = observation["certificates"]
@@ -43,19 +48,25 @@ class Plan:
         self._renew = renew
         self._now = time.time()
 
-    def steps(self, certificates: Iterable[_model.Certificate], trust: Iterable[_model.Trust]) -> list[_plan.CertificateStep]:
-        return [step for step in (*map(self.certificate, certificates), *map(self.trust, trust)) if step]
+    def plan_steps(
+        self, certificates: Iterable[_model.Certificate], trust: Iterable[_model.Trust]
+    ) -> list[_plan.CertificateStep]:
+        """Return a step for each certificate and each bundle that has to change."""
+        steps = [self._plan_certificate(certificate) for certificate in certificates]
+        steps += [self._plan_trust(bundle) for bundle in trust]
+        return [step for step in steps if step]
 
-    def certificate(self, wanted: _model.Certificate) -> Optional[_plan.CertificateStep]:
-        facts = self._facts(wanted, self._store.known(wanted.authority))
-        return _plan.plan_certificate(wanted, facts, **self._options(wanted))
+    def _plan_certificate(self, wanted: _model.Certificate) -> Optional[_plan.CertificateStep]:
+        facts = self._read_facts(wanted, self._store.known(wanted.authority))
+        return _plan.plan_certificate(wanted, facts, **self._build_options(wanted))
 
-    def renewal(self, wanted: _model.Certificate) -> Optional[tuple[_model.Certificate, _plan.CertificateStep]]:
-        # Somebody may have the key of a former authority, and could sign any name with it.
-        facts = self._facts(wanted, self._store.trusted_certificates(wanted.authority))
-        return _plan.plan_renewal(wanted, facts, **self._options(wanted))
+    def plan_renewal(self, wanted: _model.Certificate) -> Optional[tuple[_model.Certificate, _plan.CertificateStep]]:
+        """Plan the renewal of a certificate that the host already has, for the option renew_only."""
+        # Somebody may have the key of a former CA, and could sign any name with it.
+        facts = self._read_facts(wanted, self._store.trusted_certificates(wanted.authority))
+        return _plan.plan_renewal(wanted, facts, **self._build_options(wanted))
 
-    def _options(self, wanted: _model.Certificate) -> dict[str, Any]:
+    def _build_options(self, wanted: _model.Certificate) -> dict[str, Any]:
         return {
             "issuer": self._store.issuer(wanted.authority),
             "now": self._now,
@@ -63,32 +74,37 @@ class Plan:
             "requested": _model.ALL in self._renew or wanted.name.partition(" ")[0] in self._renew,
         }
 
-    def trust(self, wanted: _model.Trust) -> Optional[_plan.CertificateStep]:
-        content = bundle(self._store, wanted)
+    def _plan_trust(self, wanted: _model.Trust) -> Optional[_plan.CertificateStep]:
+        content = build_trust_bundle(self._store, wanted)
         digest = hashlib.sha256(content.encode()).hexdigest() if content else None
-        return _plan.plan_trust(wanted, self._file(wanted.path), digest)
+        return _plan.plan_trust(wanted, self._get_file_attributes(wanted.path), digest)
 
-    def _facts(self, wanted: _model.Certificate, authorities: Iterable[x509.Certificate]) -> _plan.Facts:
-        found = self._certificates.get(wanted.path)
-        if found is None or found["key"] != wanted.key:
+    def _read_facts(self, wanted: _model.Certificate, authorities: Iterable[x509.Certificate]) -> _plan.Facts:
+        observed = self._certificates.get(wanted.path)
+        if observed is None or observed["key"] != wanted.key:
             return _plan.Facts()
-        content = _x509.read_content(found["pem"] or "", authorities)
+        content = _x509.read_content(observed["pem"] or "", authorities)
         return _plan.Facts(
             recorded=True,
             content=content,
-            certificate=self._file(wanted.path),
-            key=self._file(wanted.key),
-            key_matches=found["key_matches"] and (content is None or content.public_key == found["public_key"]),
+            certificate=self._get_file_attributes(wanted.path),
+            key=self._get_file_attributes(wanted.key),
+            key_matches=observed["key_matches"] and (content is None or content.public_key == observed["public_key"]),
         )
 
-    def _file(self, path: str) -> Optional[_plan.Attributes]:
-        state = self._files.get(path)
-        return _plan.Attributes(**{n: state[n] for n in ("digest", "mode", "owner", "group")}) if state else None
+    def _get_file_attributes(self, path: str) -> Optional[_plan.Attributes]:
+        file = self._files.get(path)
+        if not file:
+            return None
+        return _plan.Attributes(digest=file["digest"], mode=file["mode"], owner=file["owner"], group=file["group"])
 
 
-def bundle(store: _authority.AuthorityStore, trust: _model.Trust) -> str:
-    return "".join(store.chain(authority) if trust.chain else store.trusted(authority) for authority in trust.authorities)
+def build_trust_bundle(store: _authority.AuthorityStore, trust: _model.Trust) -> str:
+    """Return the content of a file with the certificates of some CAs."""
+    read_pem = store.chain if trust.chain else store.trusted
+    return "".join(read_pem(name) for name in trust.authorities)
 
 
-def retired(paths: Iterable[str], *, in_use: Iterable[_model.Certificate | _model.Trust]) -> list[str]:
+def select_retired(paths: Iterable[str], *, in_use: Iterable[_model.Certificate | _model.Trust]) -> list[str]:
+    """Return those of the paths that no wanted certificate or bundle uses."""
     return sorted(set(paths) - {entry.path for entry in in_use})

@@ -22,28 +22,38 @@ class DefinitionError(Exception):
 def parse(
     entries: Iterable[Mapping[str, Any]], templates: _templates.Templates
 ) -> tuple[list[dict[str, Any]], list[_components_model.Component]]:
-    """The definitions with rendered templates, because hosts cannot render them, and the same as components."""
+    """Render the templates of some definitions, because hosts cannot. Return them as plain data and as components."""
     try:
-        rendered = [_rendered(entry, templates) for entry in entries]
+        rendered = [_render_component(entry, templates) for entry in entries]
         return rendered, [_components_model.parse(entry) for entry in rendered]
     except (_components_model.ComponentError, KeyError, TypeError, AttributeError) as error:
         raise DefinitionError(f"The components of this task are not valid: {error}") from error
 
 
-def differing_files(
+def find_differing_files(
     entries: Iterable[Mapping[str, Any]], observed: Mapping[str, ObservedFile | None], templates: _templates.Templates
 ) -> dict[str, str | None]:
-    """The wanted digest of each file without a component whose content is not the observed one. None if it has to be absent."""
-    contents = {entry["path"]: _with_text(entry, "template", "content", templates).get("content") for entry in entries}
-    wanted = {path: None if text is None else hashlib.sha256(text.encode()).hexdigest() for path, text in contents.items()}
-    found = {path: file.get("digest") for path in wanted if (file := observed.get(path))}
-    return {path: digest for path, digest in wanted.items() if digest != found.get(path)}
+    """Compare files that belong to no component with the observed ones.
+
+    Return the wanted digest of each file that differs, or None for a file that has to be absent.
+    """
+    wanted_digests = {}
+    for entry in entries:
+        content = _render_template(entry, "template", "content", templates).get("content")
+        wanted_digests[entry["path"]] = None if content is None else hashlib.sha256(content.encode()).hexdigest()
+    differing = {}
+    for path, wanted_digest in wanted_digests.items():
+        file = observed.get(path)
+        observed_digest = file.get("digest") if file else None
+        if wanted_digest != observed_digest:
+            differing[path] = wanted_digest
+    return differing
 
 
-def _rendered(entry: Mapping[str, Any], templates: _templates.Templates) -> dict[str, Any]:
-    component = _with_text(entry, "unit_template", "unit", templates)
+def _render_component(entry: Mapping[str, Any], templates: _templates.Templates) -> dict[str, Any]:
+    component = _render_template(entry, "unit_template", "unit", templates)
     if entry.get("files"):
-        component["files"] = [_with_text(file, "template", "content", templates) for file in entry["files"]]
+        component["files"] = [_render_template(file, "template", "content", templates) for file in entry["files"]]
     component.pop("data_directories", None)
     if entry.get("unit_template") and (drop_in := _build_protection(entry, component["unit"], templates)):
         component["files"] = [*(component.get("files") or ()), drop_in]
@@ -61,11 +71,16 @@ def _build_protection(entry: Mapping[str, Any], unit: str, templates: _templates
     return None
 
 
-def _with_text(entry: Mapping[str, Any], template: str, text: str, templates: _templates.Templates) -> dict[str, Any]:
-    name = entry.get(template)
-    if name is None:
+def _render_template(
+    entry: Mapping[str, Any], template_key: str, text_key: str, templates: _templates.Templates
+) -> dict[str, Any]:
+    """Return a copy of an entry that has the rendered text in place of the name of its template."""
+    if entry.get(template_key) is None:
         return dict(entry)
-    if entry.get(text) is not None:
-        raise _components_model.ComponentError(f"{entry.get('name') or entry.get('path')} has both '{text}' and '{template}'.")
-    rest = {key: value for key, value in entry.items() if key != template}
-    return {**rest, text: templates.text(name)}
+    if entry.get(text_key) is not None:
+        name = entry.get("name") or entry.get("path")
+        raise _components_model.ComponentError(f"{name} has both '{text_key}' and '{template_key}'.")
+    rendered = dict(entry)
+    template = rendered.pop(template_key)
+    rendered[text_key] = templates.text(template)
+    return rendered

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: runs all comparisons of a host in one process, from the tasks of the roles.
 
-It repeats a little of what Ansible does with a tasks file. So it only ever concludes that a host has no changes, and gives up on all that it does not know.
+This is a small second interpreter of task files; README.md says what it understands. So it only ever concludes that a
+host has no changes, and gives up on all that it does not know.
 """
 
 from __future__ import annotations
@@ -30,8 +31,11 @@ KEYWORDS = frozenset({"name", "vars", "when", "register", "run_once", "changed_w
 
 WORD = re.compile(r"\w+")
 
-FETCHES = "artifacts"
-"""The only module that runs outside of check mode. It changes no host, but pins the digests that the lock file lacks."""
+FETCHING_MODULE = "artifacts"
+"""The only module that runs outside of check mode.
+
+It changes no host, but pins the digests that the lock file lacks.
+"""
 
 
 class Undecided(Exception):
@@ -39,7 +43,7 @@ class Undecided(Exception):
 
 
 @dataclasses.dataclass(frozen=True)
-class Call:
+class ModuleCall:
     """A task with a module of the collection. Nothing of it is evaluated yet."""
 
     module: str
@@ -49,18 +53,27 @@ class Call:
     register: str
 
 
-def first_difference(action: _base.Action, task_vars: Mapping[str, Any]) -> str:
-    """The name of the first step that has to compare the host of a task. Empty if it has no changes."""
-    host, plan = task_vars["inventory_hostname"], _run_plan.build_view(task_vars)
+def find_first_difference(action: _base.Action, task_vars: Mapping[str, Any]) -> str:
+    """Return why Ansible has to compare the host of a task, or an empty string if the host has no changes.
+
+    The reason is usually the name of the first step that finds a difference.
+    """
+    host = task_vars["inventory_hostname"]
+    plan = _run_plan.build_view(task_vars)
     if host not in plan["survey"]["to_compare"]:
         return "the plan does not say what to compare"
-    # Only Ansible knows which of two definitions wins. The last check of a run calls this from the role cluster, which brings its own.
-    own = _expressions.of_role("cluster")
-    if shadowed := [name for name in _expressions.internal_names().intersection(task_vars) if own.get(name) != task_vars[name]]:
+    # Only Ansible knows which of two definitions of a variable wins. The last check of a run calls this from the role
+    # cluster, which brings its own variables.
+    cluster_variables = _expressions.of_role("cluster")
+    internal_names = _expressions.internal_names().intersection(task_vars)
+    shadowed = [name for name in internal_names if cluster_variables.get(name) != task_vars[name]]
+    if shadowed:
         return f"the variable {min(shadowed)}"
-    # The expressions of the roles read it in place of the topology. Without it, each that needs the folder would be evaluated twice.
-    folder = {"cluster_state_directory": _cluster_topology.of(task_vars)["directory"]}
-    variables = {**_expressions.Evaluator(action._templar, task_vars).given(), **folder}
+
+    variables = dict(_expressions.Evaluator(action._templar, task_vars).given())
+    # The expressions of the roles read this in place of the topology. Without it, each that needs the directory would
+    # be evaluated twice.
+    variables["cluster_state_directory"] = _cluster_topology.of(task_vars)["directory"]
     for step in _steps.list_planning_steps():
         try:
             if host in _steps.select_hosts(step, plan) and _differs(action, step, variables):
@@ -70,70 +83,111 @@ def first_difference(action: _base.Action, task_vars: Mapping[str, Any]) -> str:
     return ""
 
 
-def _differs(action: _base.Action, step: _steps.Step, given: Mapping[str, Any]) -> bool:
-    folder = str(_templates.ROLES / step.role)
-    own = {"role_path": folder, "ansible_search_path": [folder, *given["ansible_search_path"]], "__etcd_instance": step.instance}
+def _differs(action: _base.Action, step: _steps.Step, host_variables: Mapping[str, Any]) -> bool:
+    """Run the tasks of a step, and return whether they find anything to do on the host."""
+    role_path = str(_templates.ROLES / step.role)
+    step_variables = {
+        "role_path": role_path,
+        "ansible_search_path": [role_path, *host_variables["ansible_search_path"]],
+        "__etcd_instance": step.instance,
+    }
+    tasks = _expressions.tasks(f"{step.role}/tasks/{step.tasks}.yml")
     roles = [step.role]
     results: dict[str, Mapping[str, Any]] = {}
-    for call in _calls(step.role, _expressions.tasks(f"{step.role}/tasks/{step.tasks}.yml"), {}, roles=roles):
-        of_roles = {key: value for one in roles for key, value in _expressions.of_role(one).items()}
-        evaluator = _expressions.Evaluator(action._templar, {**of_roles, **given, **own, **results, **call.variables})
-        if call.condition is None or evaluator.evaluate(_ansible.trusted(f"{{{{ 'x' if {call.condition} else '' }}}}")).value:
-            evaluator.settle(_used_often(call.arguments, {key: value for key, value in of_roles.items() if key not in given}))
-            arguments = evaluator.evaluate(call.arguments).value
-            results[call.register] = result = _result(action, call.module, arguments, dict(evaluator.given()))
-            if _has_findings(result):
-                return True
-            # The next task reads it. Ansible would mark it as text of a host.
-            if not _expressions.is_plain(json.dumps(result, default=str)):
-                raise Undecided(call.module)
-    kinds = _cluster_topology.of(given)["hosts"][given["inventory_hostname"]]["kinds"]
-    return step.registers not in results or _host_plans.build_plan(results, _observation.current(given), kinds=kinds) != HostPlan()
+    for call in _list_calls(step.role, tasks, {}, roles=roles):
+        role_variables: dict[str, Any] = {}
+        for role in roles:
+            role_variables.update(_expressions.of_role(role))
+        variables = {**role_variables, **host_variables, **step_variables, **results, **call.variables}
+        evaluator = _expressions.Evaluator(action._templar, variables)
+        if not _is_condition_met(call.condition, evaluator):
+            continue
+        not_overridden = {name: value for name, value in role_variables.items() if name not in host_variables}
+        evaluator.settle(_find_reused_variables(call.arguments, not_overridden))
+        arguments = evaluator.evaluate(call.arguments).value
+        result = _run_action(action, call.module, arguments, dict(evaluator.given()))
+        if _has_findings(result):
+            return True
+        # The next task reads the result. Ansible would mark it as text of a host, which must not be evaluated.
+        if not _expressions.is_plain(json.dumps(result, default=str)):
+            raise Undecided(call.module)
+        results[call.register] = result
+
+    if step.registers not in results:
+        return True
+    host = _cluster_topology.of(host_variables)["hosts"][host_variables["inventory_hostname"]]
+    plan = _host_plans.build_plan(results, _observation.current(host_variables), kinds=host["kinds"])
+    return plan != HostPlan()
 
 
-def _used_often(arguments: Mapping[str, Any], of_roles: Mapping[str, Any]) -> list[str]:
-    """The expressions among these variables that the arguments use more than once, each after those that it uses. A wrong guess only costs time."""
+def _is_condition_met(condition: str | None, evaluator: _expressions.Evaluator) -> bool:
+    if condition is None:
+        return True
+    expression = _ansible.trusted(f"{{{{ 'x' if {condition} else '' }}}}")
+    return bool(evaluator.evaluate(expression).value)
+
+
+def _find_reused_variables(arguments: Mapping[str, Any], role_variables: Mapping[str, Any]) -> list[str]:
+    """Guess which expressions the arguments use more than once, so that they can be evaluated once in advance.
+
+    Each name comes after those that it uses. A wrong guess only costs time.
+    """
     uses: collections.Counter[str] = collections.Counter()
     order: list[str] = []
 
     def visit(value: Any) -> None:
         for name in WORD.findall(str(value)):
             uses[name] += 1
-            if uses[name] == 1 and name in of_roles:
-                visit(of_roles[name])
+            if uses[name] == 1 and name in role_variables:
+                visit(role_variables[name])
                 order.append(name)
 
     visit(list(arguments.values()))
-    return [name for name in order if uses[name] > 1 and isinstance(of_roles[name], str) and not _expressions.is_plain(of_roles[name])]
+    reused = {name: role_variables[name] for name in order if uses[name] > 1}
+    return [name for name, value in reused.items() if isinstance(value, str) and not _expressions.is_plain(value)]
 
 
 def _has_findings(result: Mapping[str, Any]) -> bool:
-    found = any(result.get(key) for key in ("failed", "changed", "plan", "warnings", "differing_files"))
-    return found or result.get("action", UNCHANGED) != UNCHANGED or any(result.get("also", {}).values())
+    if any(result.get(key) for key in ("failed", "changed", "plan", "warnings", "differing_files")):
+        return True
+    return result.get("action", UNCHANGED) != UNCHANGED or any(result.get("also", {}).values())
 
 
-def _calls(role: str, tasks: Iterable[Mapping[str, Any]], inherited: Mapping[str, Any], *, roles: list[str]) -> Iterator[Call]:
-    """The calls of some tasks. Roles whose variables they load are added to C(roles)."""
+def _list_calls(
+    role: str, tasks: Iterable[Mapping[str, Any]], inherited: Mapping[str, Any], *, roles: list[str]
+) -> Iterator[ModuleCall]:
+    """Yield the module calls of some tasks, following blocks and imports.
+
+    Roles whose variables they load are added to C(roles).
+    """
     for task in tasks:
-        variables, (kind, *others) = {**inherited, **task.get("vars", {})}, task.keys() - KEYWORDS
-        if others or not isinstance(task.get("when", ""), str) or ("when" in task and not kind.startswith(PREFIX)):
+        variables = {**inherited, **task.get("vars", {})}
+        kind, *unknown_keywords = task.keys() - KEYWORDS
+        if unknown_keywords:
+            raise Undecided(task["name"])
+        if "when" in task and not (isinstance(task["when"], str) and kind.startswith(PREFIX)):
             raise Undecided(task["name"])
         if kind.startswith(PREFIX):
-            yield Call(kind.removeprefix(PREFIX), task[kind] or {}, variables, task.get("when"), task.get("register", ""))
+            yield ModuleCall(
+                kind.removeprefix(PREFIX), task[kind] or {}, variables, task.get("when"), task.get("register", "")
+            )
         elif kind == "block":
-            yield from _calls(role, task[kind], variables, roles=roles)
+            yield from _list_calls(role, task[kind], variables, roles=roles)
         elif kind == "ansible.builtin.import_tasks":
-            yield from _calls(role, _expressions.tasks(f"{role}/tasks/{task[kind]}"), variables, roles=roles)
+            yield from _list_calls(role, _expressions.tasks(f"{role}/tasks/{task[kind]}"), variables, roles=roles)
         elif kind == "ansible.builtin.import_role" and task[kind].get("tasks_from") == "definition":
             roles.append(task[kind]["name"].removeprefix(PREFIX))
         else:
             raise Undecided(task["name"])
 
 
-def _result(action: _base.Action, module: str, arguments: Mapping[str, Any], variables: dict[str, Any]) -> Mapping[str, Any]:
+def _run_action(
+    action: _base.Action, module: str, arguments: Mapping[str, Any], variables: dict[str, Any]
+) -> Mapping[str, Any]:
+    """Run the action plugin of a module in this process, without changing the host."""
     other: _base.Action = _ansible.other_action(action, PREFIX + module, module=PREFIX + module, arguments=arguments)
-    other._task.check_mode = action._task.check_mode or module != FETCHES
-    # They are not saved, because the steps compare a host with changes again.
+    other._task.check_mode = action._task.check_mode or module != FETCHING_MODULE
+    # These notes are not saved, because the steps compare a host with changes again.
     other.notes = _journal.Notes(action.notes.task)
     errors: tuple[type[Exception], ...] = (_base.Refused, *other.ERRORS)
     try:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: renders what the machines of a pool get, from the variables and templates of the roles of every worker."""
+"""Private to quorate.kubernetes: renders what the machines of a pool get, from the same roles as for every worker."""
 
 from __future__ import annotations
 
@@ -16,8 +16,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._component_tabl
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _network_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions, _programs, _stand_in
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions._views import Partial
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import (
+    _binaries,
+    _component_definitions,
+    _stand_in,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions._views import PartialMapping
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _system_packages
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _host_files, _pool_secrets
@@ -32,15 +36,22 @@ SYSTEM = """{
 """The expression for the settings by which the agent checks and prepares its machine."""
 
 
-def _abilities_of(components: list[dict[str, Any]]) -> list[str]:
-    files = {file["path"]: str(file.get("content")).encode() for one in components for file in one.get("files") or ()}
-    return list(_network_observe.modes([one["name"] for one in components], read=files.get))
+def _list_needed_abilities(components: list[dict[str, Any]]) -> list[str]:
+    """Return the network features that the kernel of a machine needs for these components."""
+    contents = {}
+    for component in components:
+        for file in component.get("files") or ():
+            contents[file["path"]] = str(file.get("content")).encode()
+    names = [component["name"] for component in components]
+    return list(_network_observe.modes(names, read=contents.get))
 
 
-class Definition:
-    """The definition of one pool."""
+class PoolRenderer:
+    """Renders the definition of one pool, which the agent on each of its machines applies."""
 
-    def __init__(self, action: ActionBase, task_vars: Mapping[str, Any], *, store: _authority.AuthorityStore, pool: str) -> None:
+    def __init__(
+        self, action: ActionBase, task_vars: Mapping[str, Any], *, store: _authority.AuthorityStore, pool: str
+    ) -> None:
         self._action = action
         self._task_vars = task_vars
         self._store = store
@@ -49,83 +60,103 @@ class Definition:
         self._pool = self._topology["pools"][pool]
 
     def render(self, settings: Mapping[str, Any], *, certificate_days: int) -> dict[str, Any]:
-        """Everything that an agent needs, as plain data."""
-        machine, api = _stand_in.StandIn(self._action, self._variables(settings), templates=_templates.Templates), self._topology["api"]
+        """Return everything that an agent needs, as plain data."""
+        machine = _stand_in.StandIn(self._action, self._build_variables(settings), templates=_templates.Templates)
+        api = self._topology["api"]
         try:
-            components, pki, programs = machine.components(), machine.certificates(), machine.programs()
-            of_node = machine.value("node_packages | quorate.kubernetes.as_mapping")
-            system = machine.value(SYSTEM)
-        except _stand_in.Unknown as error:
+            components = machine.render_components()
+            pki = machine.evaluate_certificate_arguments()
+            artifacts = machine.evaluate_artifact_arguments()
+            node_packages = machine.evaluate("node_packages | quorate.kubernetes.as_mapping")
+            system = machine.evaluate(SYSTEM)
+        except _stand_in.UnknownValueError as error:
             raise _component_definitions.DefinitionError(
-                f"The pool {self._name} reads {error} in a variable or a template. That is not known before a machine exists. "
+                f"The pool {self._name} reads {error} in a variable or a template. "
+                "That is not known before a machine exists. "
                 "Give the variable a fixed value in settings of the pool, or name another template there."
             ) from None
-        packages = _system_packages.needed(self._topology, kinds=programs["kinds"], of_node=of_node)
+        packages = _system_packages.needed(self._topology, kinds=artifacts["kinds"], of_node=node_packages)
         return {
             "network": self._pool["network"],
             "name_command": self._pool["name_command"],
             "servers": list(api["servers"].values()) if api["balanced"] else [api["local"]],
             # An add-on whose images come from a registry needs no new revision.
-            "kinds": [kind for kind in programs["kinds"] if kind not in ADDONS],
-            "trust": {one["path"]: (self._store.chain if one.get("chain") else self._store.trusted)("kubernetes") for one in pki["trust"]},
+            "kinds": [kind for kind in artifacts["kinds"] if kind not in ADDONS],
+            "trust": {bundle["path"]: self._read_trust_bundle(bundle) for bundle in pki["trust"]},
             "issuer": _pool_secrets.signer(self._store),
             "certificate_seconds": certificate_days * 24 * 3600,
-            "certificates": {one["path"]: one["usages"][0] for one in pki["certificates"]},
+            "certificates": {certificate["path"]: certificate["usages"][0] for certificate in pki["certificates"]},
             "packages": {"apt-get": packages, "dnf": _system_packages.for_red_hat(packages)},
             "system": {
                 **plain(system),
-                "abilities": _abilities_of(plain(components)),
+                "abilities": _list_needed_abilities(plain(components)),
                 "pod_networks": list(self._topology["network"]["pods"]),
-                "programs_directory": programs["destination"],
+                "programs_directory": artifacts["destination"],
                 "refuses": self._topology["scale"]["pool_checks"],
             },
-            "programs": {architecture: self._programs(programs, architecture) for architecture in self._pool["architectures"]},
+            "programs": {
+                architecture: self._resolve_binaries(artifacts, architecture)
+                for architecture in self._pool["architectures"]
+            },
             "components": plain(components),
         }
 
-    def _variables(self, settings: Mapping[str, Any]) -> dict[str, Any]:
-        """The variables of a worker, with all that is known of a machine before it exists."""
-        own = {**settings, **_stand_in.identity(self._task_vars)}
+    def _read_trust_bundle(self, bundle: Mapping[str, Any]) -> str:
+        if bundle.get("chain"):
+            return self._store.chain("kubernetes")
+        return self._store.trusted("kubernetes")
+
+    def _build_variables(self, settings: Mapping[str, Any]) -> dict[str, Any]:
+        """Build the variables of a worker, with all that is known of a machine before it exists."""
+        variables = {**settings, **_stand_in.build_magic_variables(self._task_vars)}
+        evaluator = _pool_settings.evaluator(self._action._templar, self._task_vars, variables)
         host = {
             "name": _model.NAME_MARK,
             "address": _model.ADDRESS_MARK,
             "address_ipv6": "",
-            "kinds": _pool_settings.kinds(
-                _pool_settings.evaluator(self._action._templar, self._task_vars, own), _cluster_topology.kinds_of_pools(self._topology)
-            ),
+            "kinds": _pool_settings.kinds(evaluator, _cluster_topology.kinds_of_pools(self._topology)),
             "labels": self._pool["labels"],
-            # The approver creates the Node with those of the pool. As flags of kubelet, each change of them would restart it.
+            # The approver creates the Node with those of the pool. As flags of kubelet, each change of them would
+            # restart it.
             "zone": "",
             "region": "",
             "taints": [],
         }
         chain = hashlib.sha256(self._store.chain("kubernetes").encode()).hexdigest()
         observation = {
-            "commands": Partial({"haproxy": None}),
+            "commands": PartialMapping({"haproxy": None}),
             "components": {},
-            "files": Partial({_host_files.KUBERNETES_CHAIN: Partial({"digest": chain})}),
-            "kernel": Partial({"modules": True, "cpus": None, "memory_class": None}),
-            "probes": Partial({"/etc/NetworkManager": "filled"}),
-            "system": Partial({"resolver": Partial({"path": _model.RESOLVER_MARK})}),
+            "files": PartialMapping({_host_files.KUBERNETES_CHAIN: PartialMapping({"digest": chain})}),
+            "kernel": PartialMapping({"modules": True, "cpus": None, "memory_class": None}),
+            "probes": PartialMapping({"/etc/NetworkManager": "filled"}),
+            "system": PartialMapping({"resolver": PartialMapping({"path": _model.RESOLVER_MARK})}),
         }
         facts = {
-            "cluster_topology": {**self._topology, "hosts": {**self._topology["hosts"], _stand_in.HOST: Partial(host)}},
-            "ansible_facts": {_observation.FACT: Partial(observation)},
+            "cluster_topology": {
+                **self._topology,
+                "hosts": {**self._topology["hosts"], _stand_in.HOST: PartialMapping(host)},
+            },
+            "ansible_facts": {_observation.FACT: PartialMapping(observation)},
         }
-        machine = _pool_settings.evaluator(self._action._templar, self._task_vars, {**own, **facts})
+        machine = _pool_settings.evaluator(self._action._templar, self._task_vars, {**variables, **facts})
         return machine.as_in_roles(_pool_settings.given_names(machine))
 
-    def _programs(self, arguments: Mapping[str, Any], architecture: str) -> dict[str, Any]:
-        """The options of the module artifacts, with a URL and a digest for each file."""
+    def _resolve_binaries(self, arguments: Mapping[str, Any], architecture: str) -> dict[str, Any]:
+        """Return the options of the module artifacts, with a URL and a digest for each file."""
         settings = {**arguments, "architecture": architecture, "delivery": "push"}
-        wanted, _everything = _programs.expand(settings, {})
+        wanted, _everything = _binaries.expand(settings, {})
         # A machine does not join if one download fails, and the revision must not depend on whether a server answers.
         wanted = tuple(artifact for artifact in wanted if not artifact.optional)
-        resolver = _programs.resolver(self._action, settings, host=_stand_in.HOST, check=bool(self._action._task.check_mode))
+        is_check = bool(self._action._task.check_mode)
+        resolver = _binaries.build_resolver(self._action, settings, host=_stand_in.HOST, check=is_check)
         files = []
         for pinned in resolver.resolve(wanted, everything=wanted, observed={}):
-            one = pinned.artifact
-            source = {"url": one.url, "member": one.member} if settings["source"] == "official" else {"url": resolver.url(one)}
-            files.append({"path": one.path, "sha256": pinned.digest, "mode": one.mode, "size": pinned.size, **source})
+            artifact = pinned.artifact
+            file = {"path": artifact.path, "sha256": pinned.digest, "mode": artifact.mode, "size": pinned.size}
+            if settings["source"] == "official":
+                file.update(url=artifact.url, member=artifact.member)
+            else:
+                file.update(url=resolver.url(artifact))
+            files.append(file)
         links = [{"path": link.path, "target": link.target} for link in _plan.links(wanted, settings["links"])]
         return {"files": files, "symlinks": links, "destination": settings["destination"], "bundle": None}

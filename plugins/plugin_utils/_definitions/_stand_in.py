@@ -1,10 +1,12 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: a host that stands for many workers. It evaluates the tasks of the roles once for all of them.
+"""Private to quorate.kubernetes: a host that stands for many workers.
 
-Its name and addresses are marks, so a role may write them into a text, but must not decide anything by them. What the roles read of anything
-else is either known, or an error.
+It evaluates the tasks of the roles once for all of them.
+
+Its name and addresses are placeholders, so a role may write them into a text, but must not decide anything by them.
+What the roles read of anything else is either known, or an error.
 """
 
 from __future__ import annotations
@@ -19,7 +21,11 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.modules import artifacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _certificate_plan, _component_definitions, _views
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import (
+    _certificate_plan,
+    _component_definitions,
+    _views,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _templates
 
 HOST = "quorate-mark-of-host"
@@ -29,12 +35,12 @@ OWN_ENTRY = "{{ cluster_topology.hosts[inventory_hostname] }}"
 UNKNOWN = "variables_of_the_host"
 
 
-class Unknown(_component_definitions.DefinitionError):
+class UnknownValueError(_component_definitions.DefinitionError):
     """An expression has read what the stand-in does not know. The message has the paths."""
 
 
-def identity(task_vars: Mapping[str, Any]) -> dict[str, Any]:
-    """The variables that Ansible would give it."""
+def build_magic_variables(task_vars: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the variables that Ansible would give the stand-in if it were a real host."""
     return {
         # Roles name the files of others by relative paths, and the task need not be in a role.
         "ansible_search_path": [str(_templates.ROLES / "workers"), *(task_vars.get("ansible_search_path") or ())],
@@ -44,57 +50,72 @@ def identity(task_vars: Mapping[str, Any]) -> dict[str, Any]:
     }
 
 
-def unknown(names: Iterable[str]) -> dict[str, Any]:
-    """Variables that the real hosts have, but it does not. Reading one is an error, also with the filter default."""
-    return {UNKNOWN: _views.Partial({}), **{name: _ansible.trusted(f"{{{{ {UNKNOWN}[{json.dumps(name)}] }}}}") for name in names}}
+def build_unknown_variables(names: Iterable[str]) -> dict[str, Any]:
+    """Define variables that the real hosts have, so that reading one is an error, even with the filter default."""
+    variables: dict[str, Any] = {UNKNOWN: _views.PartialMapping({})}
+    for name in names:
+        variables[name] = _ansible.trusted(f"{{{{ {UNKNOWN}[{json.dumps(name)}] }}}}")
+    return variables
 
 
 class StandIn:
-    """What the roles want of it. C(variables) are all that a task of the roles would have."""
+    """Evaluates what the roles want of a worker. C(variables) are all that a task of the roles would have."""
 
-    def __init__(self, action: ActionBase, variables: Mapping[str, Any], *, templates: type[_templates.Templates]) -> None:
+    def __init__(
+        self, action: ActionBase, variables: Mapping[str, Any], *, templates: type[_templates.Templates]
+    ) -> None:
         # ansible-core 2.18 evaluates such a variable to a text, and would read all keys for it.
         aliases = [name for name, value in variables.items() if isinstance(value, str) and value == OWN_ENTRY]
-        self._variables = {**variables, **dict.fromkeys(aliases, _cluster_topology.of(variables)["hosts"][HOST])}
+        topology_entry = _cluster_topology.of(variables)["hosts"][HOST]
+        self._variables = {**variables, **dict.fromkeys(aliases, topology_entry)}
         self._evaluator = _expressions.Evaluator(action._templar, self._variables)
         self._templates = templates(action, self._variables)
 
-    def components(self) -> list[dict[str, Any]]:
-        """Its components, with rendered templates."""
-        with self._knowing():
-            entries = self._evaluator.evaluate(_expressions.task_arguments("workers/tasks/plan.yml", "component_plan")["components"])
-            return _component_definitions.parse(entries.value, self._templates)[0]
+    def render_components(self) -> list[dict[str, Any]]:
+        """Return the components of the worker, with rendered templates."""
+        arguments = _expressions.task_arguments("workers/tasks/plan.yml", "component_plan")
+        with self._refuse_unknown_values():
+            entries = self._evaluator.evaluate(arguments["components"]).value
+            rendered, _components = _component_definitions.parse(entries, self._templates)
+        return rendered
 
-    def certificates(self) -> dict[str, Any]:
-        """The arguments of the module certificates. The passphrase may be costly to look up, and only signing needs it."""
-        given = _expressions.task_arguments("pki/tasks/certificates.yml", "certificates")
-        return self._arguments({**given, "passphrase": ""}, _certificate_plan.ARGUMENT_SPEC)
+    def evaluate_certificate_arguments(self) -> dict[str, Any]:
+        """Return the arguments that the role pki gives the module certificates."""
+        arguments = _expressions.task_arguments("pki/tasks/certificates.yml", "certificates")
+        # The passphrase may be costly to look up, and only signing needs it.
+        return self._evaluate_arguments({**arguments, "passphrase": ""}, _certificate_plan.ARGUMENT_SPEC)
 
-    def programs(self) -> dict[str, Any]:
-        """The arguments of the module artifacts."""
-        return self._arguments(_expressions.task_arguments("artifacts/tasks/install.yml", "artifacts"), artifacts.ARGUMENT_SPEC)
+    def evaluate_artifact_arguments(self) -> dict[str, Any]:
+        """Return the arguments that the role artifacts gives its module."""
+        arguments = _expressions.task_arguments("artifacts/tasks/install.yml", "artifacts")
+        return self._evaluate_arguments(arguments, artifacts.ARGUMENT_SPEC)
 
-    def value(self, expression: str) -> Any:
-        with self._knowing():
+    def evaluate(self, expression: str) -> Any:
+        """Return the value of a Jinja expression, which is given without braces."""
+        with self._refuse_unknown_values():
             return self._evaluator.evaluate(_ansible.trusted(f"{{{{ {expression} }}}}")).value
 
-    def _arguments(self, given: Mapping[str, Any], specification: Mapping[str, Any]) -> dict[str, Any]:
-        with self._knowing():
-            result = ArgumentSpecValidator(dict(specification)).validate(self._evaluator.evaluate(given).value)
+    def _evaluate_arguments(self, arguments: Mapping[str, Any], specification: Mapping[str, Any]) -> dict[str, Any]:
+        with self._refuse_unknown_values():
+            values = self._evaluator.evaluate(arguments).value
+            result = ArgumentSpecValidator(dict(specification)).validate(values)
         if result.error_messages:
             raise _component_definitions.DefinitionError(result.error_messages[0])
         return dict(result.validated_parameters)
 
     @contextlib.contextmanager
-    def _knowing(self) -> Iterator[None]:
+    def _refuse_unknown_values(self) -> Iterator[None]:
         """Fail after a block that has read something unknown. Another error of the block only follows from that."""
         try:
             yield
         finally:
-            if paths := [path for name, value in self._variables.items() for path in _lacking(name, value)]:
-                raise Unknown(", ".join(paths))
+            if paths := list(_find_unknown_reads(self._variables)):
+                raise UnknownValueError(", ".join(paths))
 
 
-def _lacking(name: str, value: Any) -> Iterator[str]:
-    if name in ("ansible_facts", "cluster_topology", UNKNOWN):
-        yield from (path.replace(f".{HOST}", "[inventory_hostname]") for path in _views.lacking(value, name=name))
+def _find_unknown_reads(variables: Mapping[str, Any]) -> Iterator[str]:
+    """Yield the path of each unknown value that was read, as a user would write it."""
+    for name, value in variables.items():
+        if name in ("ansible_facts", "cluster_topology", UNKNOWN):
+            for path in _views.find_missing_keys(value, name=name):
+                yield path.replace(f".{HOST}", "[inventory_hostname]")

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: what follows from the entry of a standalone component: its definition, certificate and RBAC rules."""
+"""Private to quorate.kubernetes: builds the definition, certificate and RBAC rules of standalone components.
+
+No role defines such a component. Everything follows from its entry in the component table.
+"""
 
 from __future__ import annotations
 
@@ -16,63 +19,85 @@ CA = "/etc/kubernetes/pki/ca.crt"
 RBAC = "rbac.authorization.k8s.io"
 
 
-def definitions(
-    kinds: Collection[str], *, present: Collection[str], templates: Mapping[str, str], server: str = "", timeout: float = 60
+def build_definitions(
+    kinds: Collection[str],
+    *,
+    present: Collection[str],
+    templates: Mapping[str, str],
+    server: str = "",
+    timeout: float = 60,
 ) -> list[dict[str, Any]]:
-    """Definitions of the standalone components of a host, and of those of its former container runtime, as the module components takes them.
+    """Define the standalone components of a host, and the removal of its former runtime, for the module components.
 
     Args:
         kinds: kinds of the host.
-        present: names of the components that the collection installed on the host. Those that are no longer wanted get the state absent. A service
-            that the collection did not install must not be listed, so that it stays.
+        present: names of the components that the collection installed on the host. Those that are no longer wanted get
+            the state absent. A service that the collection did not install must not be listed, so that it stays.
         templates: templates that replace those of the collection: that of a unit by NAME, that of a file by NAME.FILE.
         server: URL of the API, for components with an identity.
         timeout: seconds in which each has to become ready.
     """
     wanted = _component_table.on_host(kinds)
-    former = [{"name": name, "state": "absent"} for name in _component_table.former_runtime(kinds, present)]
-    return former + [
-        {
-            "name": component.name,
-            "unit_template": templates.get(component.name, f"{component.name}.service.j2"),
-            "user": component.user,
-            "ready": {"url": component.metrics, "timeout": timeout},
-            **_inputs(component, templates=templates, server=server),
-        }
-        if component.name in wanted
-        else {"name": component.name, "state": "absent"}
-        for component in _component_table.components()
-        if not component.role and (component.name in wanted or component.name in present)
+    definitions: list[dict[str, Any]] = [
+        {"name": name, "state": "absent"} for name in _component_table.former_runtime(kinds, present)
     ]
+    for component in _component_table.components():
+        if component.role:
+            continue
+        if component.name in wanted:
+            definition = {
+                "name": component.name,
+                "unit_template": templates.get(component.name, f"{component.name}.service.j2"),
+                "user": component.user,
+                "ready": {"url": component.metrics, "timeout": timeout},
+                **_build_inputs(component, templates=templates, server=server),
+            }
+            definitions.append(definition)
+        elif component.name in present:
+            definitions.append({"name": component.name, "state": "absent"})
+    return definitions
 
 
-def _inputs(component: Component, *, templates: Mapping[str, str], server: str) -> dict[str, Any]:
+def _build_inputs(component: Component, *, templates: Mapping[str, str], server: str) -> dict[str, Any]:
+    """Return the directories and files of a component, and the other files whose change restarts it."""
     owner = component.user or "root"
-    files = {name: {"template": templates.get(f"{component.name}.{name}", f"{component.name}.{name}.j2")} for name in component.files}
+    files = {
+        name: {"template": templates.get(f"{component.name}.{name}", f"{component.name}.{name}.j2")}
+        for name in component.files
+    }
     if component.identity:
-        files["kubeconfig"] = {"content": json.dumps(kubeconfig(server, user=component.name, directory=component.folder), indent=2)}
+        kubeconfig = build_kubeconfig(server, user=component.name, directory=component.folder)
+        files["kubeconfig"] = {"content": json.dumps(kubeconfig, indent=2)}
     return {
         "directories": [{"path": component.folder, "mode": "0700", "owner": owner}] if files else [],
-        "files": [{"path": f"{component.folder}/{name}", "mode": "0600", "owner": owner, **source} for name, source in files.items()],
+        "files": [
+            {"path": f"{component.folder}/{name}", "mode": "0600", "owner": owner, **source}
+            for name, source in files.items()
+        ],
         "watch": [CA] if component.identity else [],
     }
 
 
-def kubeconfig(server: str, *, user: str, directory: str, authority: str = CA) -> dict[str, Any]:
-    """A kubeconfig that refers to certificate files. It holds no secrets, and clients load renewed files."""
+def build_kubeconfig(server: str, *, user: str, directory: str, authority: str = CA) -> dict[str, Any]:
+    """Build a kubeconfig that refers to certificate files. It holds no secrets, and clients load renewed files."""
     return {
         "apiVersion": "v1",
         "kind": "Config",
         "clusters": [{"name": "default", "cluster": {"server": server, "certificate-authority": authority}}],
-        "users": [{"name": user, "user": {"client-certificate": f"{directory}/client.crt", "client-key": f"{directory}/client.key"}}],
+        "users": [
+            {
+                "name": user,
+                "user": {"client-certificate": f"{directory}/client.crt", "client-key": f"{directory}/client.key"},
+            }
+        ],
         "contexts": [{"name": "default", "context": {"cluster": "default", "user": user}}],
         "current-context": "default",
     }
 
 
 def with_certificates(table: Mapping[str, list[Any]], *, node: str) -> dict[str, list[Any]]:
-    """Add their certificates to those of the role pki, which are listed by the kind of host."""
-    found = dict(table)
+    """Add the certificates of standalone components to those of the role pki, which are listed by the kind of host."""
+    certificates_by_kind = dict(table)
     for component, identity in _component_table.identified():
         certificate = {
             "name": component.name,
@@ -83,19 +108,28 @@ def with_certificates(table: Mapping[str, list[Any]], *, node: str) -> dict[str,
             "usages": ["client"],
             "owner": component.user or "root",
         }
-        found.update({kind: [*found.get(kind, ()), certificate] for kind in component.kinds})
-    return found
+        for kind in component.kinds:
+            certificates_by_kind[kind] = [*certificates_by_kind.get(kind, ()), certificate]
+    return certificates_by_kind
 
 
-def access(*, of_pools: Collection[str]) -> Iterator[dict[str, Any]]:
-    """The RBAC rules for a cluster whose pools have these kinds. A component that is turned off keeps its binding, because a run may not reach all nodes."""
+def build_rbac_objects(*, of_pools: Collection[str]) -> Iterator[dict[str, Any]]:
+    """Yield the roles and bindings for a cluster whose pools have these kinds.
+
+    A component that is turned off keeps its binding, because a run may not reach all nodes.
+    """
     # The settings of a pool may turn on any option.
     on_pools = _component_table.on_host([*of_pools, *_component_table.options()] if of_pools else [])
     for component, identity in _component_table.identified():
-        # All components of a node of a pool have the certificate of its kubelet.
-        groups = [identity.group, *(["system:nodes"] if component.name in on_pools else [])]
+        groups = [identity.group]
+        if component.name in on_pools:
+            # All components of a node of a pool have the certificate of its kubelet.
+            groups.append("system:nodes")
         common = {"apiVersion": f"{RBAC}/v1", "metadata": {"name": identity.group}}
-        rules = [{"apiGroups": [group], "resources": list(names), "verbs": ["list", "watch"]} for group, names in identity.reads.items()]
+        rules = [
+            {"apiGroups": [group], "resources": list(names), "verbs": ["list", "watch"]}
+            for group, names in identity.reads.items()
+        ]
         yield {**common, "kind": "ClusterRole", "rules": rules}
         yield {
             **common,

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: mappings for variables, which note what expressions ask them.
+"""Private to quorate.kubernetes: mappings that record which of their keys an expression reads.
 
-They note a question when it is asked. So the filter default, and the test defined, cannot hide it.
+They record a key at the moment of the access, so the filter default and the test defined cannot hide it.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 
 
 class _View(_ansible.LazyMapping):
-    """Its attributes are private, because Jinja would find them in place of keys."""
+    """The base of these mappings. Their attributes are private, because Jinja would find them in place of keys."""
 
     def __len__(self) -> int:
         return len(list(iter(self)))
@@ -29,44 +29,47 @@ class _View(_ansible.LazyMapping):
         return repr(plain(self))
 
 
-class Partial(_View):
-    """A mapping of which only some keys are known. L(lacking) names what else it was asked for."""
+class PartialMapping(_View):
+    """A mapping of which only some keys are known. L(find_missing_keys) names what else it was asked for."""
 
     def __init__(self, known: Mapping[str, Any]) -> None:
         self._known = known
-        self._lacking: set[str] = set()
+        self._missing_keys: set[str] = set()
 
     def __getitem__(self, key: str) -> Any:
         if key not in self._known:
-            self._lacking.add(str(key))
+            self._missing_keys.add(str(key))
         return self._known[key]
 
     def __iter__(self) -> Iterator[str]:
-        self._lacking.add("*")
+        self._missing_keys.add("*")
         return iter(self._known)
 
     def __bool__(self) -> bool:
         return bool(self._known) or len(self) > 0
 
 
-def lacking(value: Any, *, name: str) -> Iterator[str]:
-    """The unknown keys that the partial mappings in the value of a variable were asked for, as paths."""
-    if isinstance(value, Partial):
-        yield from (f"{name}.{key}" for key in sorted(value._lacking))
+def find_missing_keys(value: Any, *, name: str) -> Iterator[str]:
+    """Yield the unknown keys that the partial mappings in the value of a variable were asked for, as paths."""
+    if isinstance(value, PartialMapping):
+        yield from (f"{name}.{key}" for key in sorted(value._missing_keys))
         value = value._known
     if isinstance(value, dict):
         for key, item in value.items():
-            yield from lacking(item, name=f"{name}.{key}")
+            yield from find_missing_keys(item, name=f"{name}.{key}")
 
 
 class Question(NamedTuple):
-    """Asks for what is at a path, or for the keys of the mapping there."""
+    """One read of an expression: of the value at a path, or of the keys of the mapping there."""
 
     path: tuple[str, ...]
     for_keys: bool = False
 
     def answer(self, data: Any) -> str:
-        """Data with the same answers to all questions of an expression give it the same value."""
+        """Return what this read finds in some data, as text.
+
+        Data with the same answers to all questions of an expression give it the same value.
+        """
         for key in self.path:
             if not isinstance(data, Mapping) or key not in data:
                 return "absent"
@@ -76,8 +79,8 @@ class Question(NamedTuple):
         return json.dumps(plain(data))
 
 
-class Watched(_View):
-    """A whole mapping. It adds the questions to it, and to the mappings in it, to a set."""
+class RecordingMapping(_View):
+    """A complete mapping that adds each read of it, and of the mappings in it, to a set of questions."""
 
     def __init__(self, data: Mapping[str, Any], questions: set[Question], path: tuple[str, ...] = ()) -> None:
         self._data = data
@@ -88,14 +91,18 @@ class Watched(_View):
         path = (*self._path, key)
         self._questions.add(Question(path))
         value = self._data[key]
-        return Watched(value, self._questions, path) if isinstance(value, Mapping) else _harmless(value)
+        if isinstance(value, Mapping):
+            return RecordingMapping(value, self._questions, path)
+        return _copy_without_expressions(value)
 
     def __iter__(self) -> Iterator[str]:
         self._questions.add(Question(self._path, for_keys=True))
-        return iter(_harmless([*self._data]))
+        return iter(_copy_without_expressions([*self._data]))
 
 
-def _harmless(value: Any) -> Any:
-    if not _expressions.is_plain(json.dumps(copy := plain(value))):
+def _copy_without_expressions(value: Any) -> Any:
+    """Copy a value from a host. Refuse it if it contains Jinja, which would run on the control node."""
+    copy = plain(value)
+    if not _expressions.is_plain(json.dumps(copy)):
         raise AnsibleError("The host has reported an expression.")
     return copy

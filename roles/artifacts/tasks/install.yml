@@ -1,4 +1,7 @@
 ---
+# Besides Ansible, _one_pass.py, _stand_in.py and _artifact_settings.py read this file.
+# Before you edit it, see plugins/plugin_utils/_definitions/README.md.
+
 - name: "Programs that the host lacks: {{ 'install' if artifacts_state == 'present' else 'fetch' }}"
   quorate.kubernetes.artifacts:
     packages: >-

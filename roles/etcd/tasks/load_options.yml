@@ -1,4 +1,7 @@
 ---
+# Besides Ansible, _one_pass.py reads this file.
+# Before you edit it, see plugins/plugin_utils/_definitions/README.md.
+
 # For hosts that only run etcd. On nodes, the role workers does it.
 - name: Load the variables of node_exporter
   ansible.builtin.import_role:

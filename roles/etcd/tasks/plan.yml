@@ -1,4 +1,7 @@
 ---
+# Besides Ansible, _one_pass.py reads this file.
+# Before you edit it, see plugins/plugin_utils/_definitions/README.md.
+
 - name: Check the data of the members
   ansible.builtin.import_tasks: check_data.yml
 

@@ -1,4 +1,7 @@
 ---
+# Besides Ansible, _one_pass.py reads this file.
+# Before you edit it, see plugins/plugin_utils/_definitions/README.md.
+
 - name: Compare the etcd for Events with its definition
   vars:
     __etcd_instance: events

@@ -1,4 +1,7 @@
 ---
+# Besides Ansible, _one_pass.py reads this file.
+# Before you edit it, see plugins/plugin_utils/_definitions/README.md.
+
 - name: Load the definitions of the optional components
   ansible.builtin.import_tasks: load_options.yml
 

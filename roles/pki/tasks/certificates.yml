@@ -1,4 +1,7 @@
 ---
+# Besides Ansible, _one_pass.py and _stand_in.py read this file.
+# Before you edit it, see plugins/plugin_utils/_definitions/README.md.
+
 - name: Install the certificates of the host
   quorate.kubernetes.certificates:
     certificates: "{{ __pki_own_certificates | map('combine', __pki_defaults) }}"

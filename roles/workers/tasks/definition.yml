@@ -1,4 +1,7 @@
 ---
+# Besides Ansible, _one_pass.py reads this file.
+# Before you edit it, see plugins/plugin_utils/_definitions/README.md.
+
 # __workers_components uses the variables of these roles.
 - name: Load the variables of the prerequisites
   ansible.builtin.import_role:

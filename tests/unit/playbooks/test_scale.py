@@ -84,10 +84,10 @@ NEW_READS = """cgroupDriver: >-
     {{ 'cgroupfs' if __workers_self.labels.gpu | default('')
     or ansible_facts.host_observation.platform.kernel == '6.6.0' else 'systemd' }}"""
 WITHOUT_ALIKE = """
-_unchanged = unchanged
+_unchanged = find_unchanged
 
 
-def unchanged(*arguments, **keywords):
+def find_unchanged(*arguments, **keywords):
     with open({path!r}, "w") as file:
         json.dump(sorted(_unchanged(*arguments, **keywords)), file)
     return set()

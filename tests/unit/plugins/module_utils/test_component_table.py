@@ -106,7 +106,7 @@ def test_each_option_is_disabled_by_default(option: str) -> None:
     ],
 )
 def test_standalone_components(kinds: list[str], present: list[str], templates: dict[str, str], expected: list[tuple[Any, ...]]) -> None:
-    result = _standalone.definitions(kinds, present=present, templates=templates)
+    result = _standalone.build_definitions(kinds, present=present, templates=templates)
     # Other components may be added to the table.
     assert [(one["name"], one.get("state"), one.get("unit_template")) for one in result if one["name"] == "node-exporter"] == expected
 
@@ -122,10 +122,10 @@ def test_standalone_components(kinds: list[str], present: list[str], templates: 
 )
 def test_components_of_the_former_runtime_are_removed(kinds: list[str], present: list[str], former: list[str]) -> None:
     """Only those that the collection has installed: another Docker on the host stays."""
-    assert _standalone.definitions(kinds, present=present, templates={}) == [{"name": name, "state": "absent"} for name in former]
+    assert _standalone.build_definitions(kinds, present=present, templates={}) == [{"name": name, "state": "absent"} for name in former]
 
 
 def test_entry_of_a_standalone_component_is_a_valid_definition() -> None:
-    [result] = _standalone.definitions(["node_metrics"], present=[], templates={})
+    [result] = _standalone.build_definitions(["node_metrics"], present=[], templates={})
     definition = _components_model.parse({**result, "unit": "[Service]"})
     assert (definition.user, definition.ready.url) == ("node-exporter", "http://127.0.0.1:9100/metrics")

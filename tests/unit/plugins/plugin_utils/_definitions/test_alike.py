@@ -26,8 +26,8 @@ def evaluate(expression, **observation):
     workers = [_alike.Worker("w1", ENTRY, observation, ("node_labels",)), _alike.Worker("w2", ENTRY, observation, ("rack",))]
     action, questions = SimpleNamespace(_templar=templar_with({})), set()
     task_vars = {"cluster_topology": TOPOLOGY, "ansible_check_mode": False}
-    stand_in = _alike.stand_in_for(action, task_vars, workers, settings={"workers_drain_timeout": "5m"}, questions=questions)
-    return stand_in.value(expression), {".".join(one.path) for one in questions if one.path[1:]}
+    stand_in = _alike.build_stand_in(action, task_vars, workers, settings={"workers_drain_timeout": "5m"}, questions=questions)
+    return stand_in.evaluate(expression), {".".join(one.path) for one in questions if one.path[1:]}
 
 
 @pytest.mark.parametrize(
@@ -35,7 +35,7 @@ def evaluate(expression, **observation):
     [
         ("__workers_self.labels.gpu | default('none')", "none", {"entry.labels", "entry.labels.gpu"}),
         ("__workers_self.zone", "a", {"entry.zone"}),
-        ("cluster_topology.hosts[inventory_hostname].address", _alike.MARKS["address"], {"entry.address"}),
+        ("cluster_topology.hosts[inventory_hostname].address", _alike.PLACEHOLDERS["address"], {"entry.address"}),
         ("ansible_facts.host_observation.new is defined", False, {"observation.new"}),
         ("cluster_topology.hosts.m1.address ~ cluster_topology.domain", "192.0.2.1cluster.local", set()),
         ("workers_drain_timeout", "5m", set()),
@@ -61,7 +61,7 @@ def test_what_is_read_of_the_model_is_noted(expression, value, read):
     ],
 )
 def test_default_does_not_hide_what_it_lacks(expression):
-    with pytest.raises(_stand_in.Unknown):
+    with pytest.raises(_stand_in.UnknownValueError):
         evaluate(expression)
 
 

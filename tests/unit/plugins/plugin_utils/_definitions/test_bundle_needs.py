@@ -19,7 +19,7 @@ def found(package, *, named, recorded, further=(), pinned=()):
         "recorded_versions": recorded,
         "named_versions": list(named),
     }
-    return {versions[package] for versions in _bundle_needs.version_sets(topology, further, pinned=pinned)}
+    return {versions[package] for versions in _bundle_needs.list_version_sets(topology, further, pinned=pinned)}
 
 
 @pytest.mark.parametrize(

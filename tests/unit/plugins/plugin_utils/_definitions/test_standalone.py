@@ -21,7 +21,7 @@ def _only_probe(monkeypatch):
 
 @pytest.mark.usefixtures("_only_probe")
 def test_kubeconfig_names_the_certificate_of_the_node():
-    [definition] = _standalone.definitions(["node"], present=[], templates={}, server="https://api")
+    [definition] = _standalone.build_definitions(["node"], present=[], templates={}, server="https://api")
     config, kubeconfig = definition["files"]
     other, certificate = _standalone.with_certificates({"node": ["kubelet"]}, node="w1")["node"]
     assert (config["path"], config["template"]) == ("/etc/kubernetes/probe/config.yaml", "probe.config.yaml.j2")
@@ -36,7 +36,7 @@ def test_kubeconfig_names_the_certificate_of_the_node():
     [([], ["quorate:probes"]), (["node"], ["quorate:probes", "system:nodes"])],
 )
 def test_only_those_that_run_it_have_its_rights(of_pools, groups):
-    role, binding = _standalone.access(of_pools=of_pools)
+    role, binding = _standalone.build_rbac_objects(of_pools=of_pools)
     assert role["rules"] == [{"apiGroups": [""], "resources": ["services"], "verbs": ["list", "watch"]}]
     assert [one["name"] for one in binding.get("subjects", ())] == groups
 
@@ -44,5 +44,5 @@ def test_only_those_that_run_it_have_its_rights(of_pools, groups):
 def test_pools_have_the_rights_of_an_option(monkeypatch):
     option = dataclasses.replace(PROBE, kinds=("node_probe",))
     monkeypatch.setattr(_component_table, "PACKAGES", (_component_table.Package("probe", components=(option,)),))
-    _role, binding = _standalone.access(of_pools=["node"])
+    _role, binding = _standalone.build_rbac_objects(of_pools=["node"])
     assert "system:nodes" in [one["name"] for one in binding["subjects"]]

@@ -31,7 +31,7 @@ MODEL = {"labels": {"rack": "1"}, "kinds": ["node"], "etcd": None}
 )
 def test_hosts_are_alike_if_they_agree_in_what_was_read(read, change, is_alike):
     questions = set()
-    assert read(_views.Watched(MODEL, questions)) == read(MODEL)
+    assert read(_views.RecordingMapping(MODEL, questions)) == read(MODEL)
     assert all(one.answer(MODEL) == one.answer({**MODEL, **change}) for one in questions) == is_alike
 
 
@@ -46,12 +46,12 @@ def test_hosts_are_alike_if_they_agree_in_what_was_read(read, change, is_alike):
     ],
 )
 def test_partial_mapping_names_what_it_lacks(read, lacking):
-    facts = _views.Partial({"kernel": _views.Partial({"modules": True}), "components": {}})
+    facts = _views.PartialMapping({"kernel": _views.PartialMapping({"modules": True}), "components": {}})
     read(facts)
-    assert list(_views.lacking(facts, name="facts")) == lacking
+    assert list(_views.find_missing_keys(facts, name="facts")) == lacking
 
 
 @pytest.mark.parametrize("text", ["{{ 1 }}", "{% raw %}", "#jinja2:variable_start_string:'<',variable_end_string:'>'\n< 1 >"])
 def test_expression_that_a_host_reports_is_not_handed_to_ansible(text):
     with pytest.raises(AnsibleError, match="reported an expression"):
-        _views.Watched({"resolver": {"path": text}}, set())["resolver"]["path"]
+        _views.RecordingMapping({"resolver": {"path": text}}, set())["resolver"]["path"]

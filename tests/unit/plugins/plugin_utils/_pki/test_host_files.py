@@ -25,7 +25,7 @@ COMPONENTS = {
     if name.endswith(("_components", "_approver")) and isinstance(value, list)
     for entry in value
     if isinstance(entry, dict) and "unit_template" in entry
-} | {entry["name"]: entry for entry in _standalone.definitions(["network_policy"], present=[], templates={})}
+} | {entry["name"]: entry for entry in _standalone.build_definitions(["network_policy"], present=[], templates={})}
 
 
 def test_certificates_are_those_of_the_role() -> None:

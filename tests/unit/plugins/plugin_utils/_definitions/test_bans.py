@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _denials
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bans
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _rotation
@@ -34,14 +34,14 @@ def store(tmp_path: Path) -> _authority.AuthorityStore:
     return found
 
 
-def find(store: _authority.AuthorityStore, **files: str) -> _denials.Denials:
+def find(store: _authority.AuthorityStore, **files: str) -> _bans.Bans:
     hostvars = {
         name: {
             "host_observation": {"run": "7", "contents": {_authorization.PATH: files.get(name)}},
         }
         for name in ("m1", "m2", "w1")
     }
-    return _denials.find(
+    return _bans.find(
         {
             "cluster_topology": {"run": "7", "masters": ["m1", "m2"], "expelled": {}, "directory": str(Path(store.directory).parent)},
             "hostvars": hostvars,
@@ -103,7 +103,7 @@ def test_topology_without_a_folder_gets_no_record(
     store: _authority.AuthorityStore, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
-    found = _denials.find({}, store, files=[file(line(-5, 360))])
+    found = _bans.find({}, store, files=[file(line(-5, 360))])
     found.record(apply=True)
     assert list(found.lines) == ["w2"]
     assert not (tmp_path / _expulsion.FILE).exists()

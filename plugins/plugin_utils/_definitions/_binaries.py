@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds the programs of a host. C(settings) are the arguments of the module artifacts."""
+"""Private to quorate.kubernetes: finds the binaries of a host.
+
+C(settings) are the arguments of the module artifacts.
+"""
 
 from __future__ import annotations
 
@@ -22,10 +25,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import 
 def expand(
     settings: Mapping[str, Any], observation: Observation, *, control_node: bool = False
 ) -> tuple[tuple[_plan.Artifact, ...], tuple[_plan.Artifact, ...]]:
-    """The files that a host needs, and all files of their packages. C(control_node) adds those that stay on the control node."""
+    """Return the files that a host needs, and all files of their packages.
+
+    C(control_node) adds those that stay on the control node.
+    """
     architecture = settings["architecture"] or observation.get("platform", {}).get("architecture") or ""
 
-    def target(kinds: frozenset[str] | None) -> _plan.Target:
+    def build_target(kinds: frozenset[str] | None) -> _plan.Target:
         return _plan.Target(
             kinds=kinds,
             versions=settings["versions"],
@@ -36,13 +42,15 @@ def expand(
         )
 
     packages = settings["packages"]
-    wanted = _plan.expand(packages, target(frozenset(settings["kinds"])))
+    wanted = _plan.expand(packages, build_target(frozenset(settings["kinds"])))
     # Only for packages that this host needs, because only these must have a version.
     needed = {artifact.package for artifact in wanted}
-    return wanted, _plan.expand({name: package for name, package in packages.items() if name in needed}, target(None))
+    needed_packages = {name: package for name, package in packages.items() if name in needed}
+    return wanted, _plan.expand(needed_packages, build_target(None))
 
 
-def resolver(action: ActionBase, settings: Mapping[str, Any], *, host: str, check: bool) -> Resolver:
+def build_resolver(action: ActionBase, settings: Mapping[str, Any], *, host: str, check: bool) -> Resolver:
+    """Build the resolver that finds, downloads and verifies files for a host."""
     # Ansible creates this directory for each run, and deletes it at the end.
     memory = RunMemory(str(_run_folder.path("artifacts")), host=host)
     inventory = _failure.format_inventory_options(_ansible.command_line().get("inventory") or ())

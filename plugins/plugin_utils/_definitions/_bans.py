@@ -1,0 +1,125 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: finds the banned hosts, which the API servers have to refuse.
+
+The bans come from the record of expelled hosts, and from what the masters refuse already. Only masters are believed,
+because a compromised worker could otherwise lock other hosts out.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import time
+from collections.abc import Collection, Iterable, Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _inventory_records, _memory
+
+CA_NAME = "kubernetes"
+HOW_TO_LIFT = f"To lift a ban, write its line into {_expulsion.FILE} with the current time as its end"
+
+
+@dataclasses.dataclass(frozen=True)
+class Bans:
+    """All expelled hosts of a cluster.
+
+    Attributes:
+        directory: the directory of the record.
+        lines: the line of each host that has to be refused, sorted by name.
+        unrecorded: those that only masters know.
+    """
+
+    directory: str
+    lines: Mapping[str, str]
+    unrecorded: tuple[_expulsion.Expulsion, ...]
+
+    def refuse(self, names: Collection[str]) -> None:
+        """Fail if one of these hosts is banned, although the record does not say so. It must not get certificates."""
+        lines = "\n".join(str(ban) for ban in self.unrecorded if ban.host in names)
+        if lines:
+            raise _authority.AuthorityError(
+                f"Nothing was changed. The masters refuse hosts of the inventory, and {_expulsion.FILE} in "
+                f"{self.directory} lacks their lines:\n{lines}\n"
+                "Your copy of the inventory may be outdated. Take these hosts out of it, and give a new machine "
+                f"another name. {HOW_TO_LIFT}."
+            )
+
+    def record(self, *, apply: bool) -> list[str]:
+        """Add the missing lines to the record, so that they outlive the masters. Return a warning if there are any."""
+        if not self.unrecorded or not self.directory:
+            return []
+        outcome = "Their lines are added to it."
+        try:
+            if apply:
+                _inventory_records.add_expulsions(self.unrecorded, directory=self.directory)
+        except _local.LocalError:
+            outcome = "It cannot be written."
+        names = ", ".join(ban.host for ban in self.unrecorded)
+        return [
+            f"The masters refuse {names}, but {_expulsion.FILE} in {self.directory} does not say so. "
+            f"They stay refused. {outcome} {HOW_TO_LIFT}."
+        ]
+
+
+def find(variables: Mapping[str, Any], store: _authority.AuthorityStore, *, files: Iterable[str] = ()) -> Bans:
+    """Combine the recorded bans with those that the masters enforce.
+
+    C(files) are the contents of the authorization files of masters that were not observed.
+    """
+    now = time.time()
+    masters = []
+    directory = ""
+    expelled = {}
+    if topology := _cluster_topology.find(variables):
+        masters = topology.get("masters", [])
+        directory = str(topology.get("directory") or "")
+        expelled = topology.get("expelled", {})
+
+    enforced = []
+    for text in [*files, *_get_reported_files(masters), *_get_observed_files(masters, variables)]:
+        enforced.extend(_authorization.parse_bans(text))
+    recorded = list(_expulsion.parse("\n".join(expelled.values())))
+    # Read the record again, because this run may have added lines since it made the topology.
+    recorded.extend(_inventory_records.read_expulsions(directory))
+    unrecorded = []
+    if enforced:
+        unrecorded = _expulsion.missing(recorded, enforced, now=now, **_get_ca_times(store, now=now))
+
+    bans = [*_expulsion.unexpired(recorded, now=now), *unrecorded]
+    # Of several bans of one host, the one that ends last counts.
+    bans.sort(key=lambda ban: (ban.host, ban.end))
+    return Bans(directory, lines={ban.host: str(ban) for ban in bans}, unrecorded=tuple(unrecorded))
+
+
+def _get_observed_files(masters: Collection[str], variables: Mapping[str, Any]) -> list[str]:
+    """Return the authorization files in the observations of the masters."""
+    observations = _observation.of_hosts(masters, variables.get("hostvars") or {}, run=_observation.run_of(variables))
+    files = []
+    for observation in observations.values():
+        contents = observation.get("contents") or {}
+        files.append(contents.get(_authorization.PATH) or "")
+    return files
+
+
+def _get_reported_files(masters: Collection[str]) -> list[str]:
+    """Return the authorization files of the masters that the run has asked, also outside its limit."""
+    return [report.authorization for report in _memory.read().reports if report.host in masters]
+
+
+def _get_ca_times(store: _authority.AuthorityStore, *, now: float) -> dict[str, str]:
+    """Return when a rotation made the oldest trusted CA, and when no certificate of today can be valid any more."""
+    trusted = store.trusted_certificates(CA_NAME)
+    former = store.certificates(f"{CA_NAME}/{_authority.FORMER}")
+    replaced = ""
+    if trusted and former and not any(ca in former for ca in trusted):
+        created = min(ca.not_valid_before_utc for ca in trusted) + _x509.BACKDATED
+        replaced = _expulsion.stamp(created.timestamp())
+    ends = [ca.not_valid_after_utc.timestamp() for ca in trusted]
+    ends.append(now + _expulsion.SHORTEST_DAYS * _expulsion.DAY)
+    return {"replaced": replaced, "latest_end": _expulsion.stamp(max(ends))}

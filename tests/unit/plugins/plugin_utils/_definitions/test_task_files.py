@@ -1,0 +1,37 @@
+"""Whoever edits a task file has to know that Ansible is not its only reader."""
+
+from __future__ import annotations
+
+import inspect
+import re
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _one_pass, _stand_in
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _steps
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _templates
+
+
+def find_files_that_name(reader: str) -> set[str]:
+    comment = re.compile(rf"^#.*{re.escape(reader)}", re.MULTILINE)
+    paths = [path for path in _templates.ROLES.glob("*/tasks/*.yml") if comment.search(path.read_text("utf-8"))]
+    return {str(path.relative_to(_templates.ROLES)) for path in paths}
+
+
+def test_files_that_the_one_pass_reads_say_so(monkeypatch):
+    read_files = set()
+    read_tasks = _expressions.tasks
+
+    def record(path):
+        read_files.add(path)
+        return read_tasks(path)
+
+    monkeypatch.setattr(_expressions, "tasks", record)
+    for step in _steps.list_planning_steps():
+        tasks = record(f"{step.role}/tasks/{step.tasks}.yml")
+        assert list(_one_pass._list_calls(step.role, tasks, {}, roles=[]))
+    assert find_files_that_name("_one_pass.py") == read_files
+
+
+def test_files_that_the_stand_in_reads_say_so():
+    read_files = set(re.findall(r"\w+/tasks/\w+\.yml", inspect.getsource(_stand_in)))
+    assert read_files
+    assert find_files_that_name("_stand_in.py") == read_files
