@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any, ClassVar
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _tokens
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
@@ -73,7 +74,7 @@ class ActionModule(_base.LocalAction):
     def _fit(self, path: Path, backups: _backups.Backups, arguments: Mapping[str, Any], *, topology: Topology) -> dict[str, Any]:
         pools, network = topology["pools"], topology["network"]
         store = _authority.AuthorityStore(backups.pki_directory, backups.pki_passphrase)
-        is_own = _value_checks.ENCRYPTION_FLAG in arguments["api_server_flags"]
+        is_own = _value_checks.ENCRYPTION_FLAG in _go_flags.normalize(arguments["api_server_flags"])
         needs = _snapshot.needs(_snapshot.values(path))
         search = backups.keys([] if is_own else needs, snapshot=path)
         own_keys = [] if is_own else _keys_of(store)
@@ -83,7 +84,10 @@ class ActionModule(_base.LocalAction):
         plan = _restore_plan.Plan(current, keys)
         for value in _snapshot.values(path):
             plan.content(value)
-        flags = {"api_flags": arguments["api_server_flags"], "controller_flags": arguments["controller_manager_flags"]}
+        flags = {
+            "api_flags": _go_flags.normalize(arguments["api_server_flags"]),
+            "controller_flags": _go_flags.normalize(arguments["controller_manager_flags"]),
+        }
         if problem := _restore_report.other_networks(plan, pods=network["pods"], services=network["services"], **flags):
             raise _snapshot.SnapshotError(problem)
         if problem := _restore_report.missing_keys(plan.unreadable, search, lost=arguments["lost_keys"]):
@@ -113,7 +117,7 @@ def _keys_of(store: _authority.AuthorityStore) -> list[_encryption.Key]:
 def _current(
     store: _authority.AuthorityStore, arguments: Mapping[str, Any], *, key: _encryption.Key | None, pools: Mapping[str, Pool]
 ) -> _restore_plan.Current:
-    has_own_signing_keys = any(flag in arguments["api_server_flags"] for flag in TOKEN_KEY_FLAGS)
+    has_own_signing_keys = any(flag in _go_flags.normalize(arguments["api_server_flags"]) for flag in TOKEN_KEY_FLAGS)
     has_tokens = store.read(_authority.TOKEN_KEY) is not None
     return _restore_plan.Current(
         key=key,

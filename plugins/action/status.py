@@ -13,6 +13,7 @@ from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import by_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import field
@@ -176,12 +177,17 @@ def _pinned(path: str | None) -> set[tuple[str, str]]:
 
 def without_election(variables: Mapping[str, Any]) -> tuple[str, ...]:
     """The components whose leader election the variables of a master turn off. Only a cluster with one master may do that."""
+
+    def read_flag(variable: str) -> Any:
+        flags = variables.get(variable)
+        return _go_flags.normalize(flags).get("leader-elect") if isinstance(flags, Mapping) else None
+
     switches = (
-        ("kube-controller-manager", field(variables, "masters_controller_manager_flags", "leader-elect")),
-        ("kube-scheduler", field(variables, "masters_scheduler_flags", "leader-elect")),
+        ("kube-controller-manager", read_flag("masters_controller_manager_flags")),
+        ("kube-scheduler", read_flag("masters_scheduler_flags")),
         ("kube-scheduler", field(variables, "masters_scheduler_config", "leaderElection", "leaderElect")),
     )
-    return tuple(name for name, value in switches if str(value).lower() == "false")
+    return tuple(name for name, value in switches if _go_flags.parse_bool(value) is False)
 
 
 def _read_variables(hostvars: Mapping[str, Any], name: str) -> dict[str, Any]:

@@ -30,6 +30,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _network_checks,
     _other_tools,
     _pool_checks,
+    _schema_checks,
     _version_checks,
     _versions,
 )
@@ -178,11 +179,13 @@ class ActionModule(_base.LocalAction):
         found += check(settings)
         if not found:
             found += _pool_settings.problems(inventory, templar=self._templar, task_vars=task_vars, folder=beside, check=check)
+        schema_problems, schema_warnings = self._check_schemas(inventory, task_vars=task_vars, folder=beside, with_pools=not found)
+        found += schema_problems
         _deprecated_variables.warn(settings.given.values())
         warnings = [*_version_checks.warnings(inventory), *remote_warnings, *read.warnings, *_flag_checks.warnings(inventory)]
         warnings += [*_network_checks.warnings(inventory), *_cloud_names.warnings(inventory), *_pool_checks.warnings(inventory)]
         manifest_problems, manifest_warnings = self._manifest_findings(inventory, folder=beside, arguments=arguments)
-        found, warnings = found + manifest_problems, warnings + manifest_warnings
+        found, warnings = found + manifest_problems, warnings + manifest_warnings + schema_warnings
         result = {"warnings": warnings[:SHOWN_PROBLEMS]} if warnings else {}
         if found:
             refused = refusal(found)
@@ -212,6 +215,15 @@ class ActionModule(_base.LocalAction):
         moved = {host: ["inventory_dir"] for host, own in variables.items() if own.get("inventory_dir") != beside}
         converted = {host: [*moved.get(host, ()), *read.converted.get(host, ())] for host in sorted({*moved, *read.converted})}
         return {**result, "topology": fact, "converted": converted}
+
+    def _check_schemas(
+        self, inventory: Inventory, *, task_vars: Mapping[str, Any], folder: str, with_pools: bool
+    ) -> tuple[list[Problem], list[str]]:
+        pools = {}
+        if with_pools:
+            names = _schema_checks.POOL_VARIABLES
+            pools = _pool_settings.read_mappings(inventory, names, templar=self._templar, task_vars=task_vars, folder=folder)
+        return _schema_checks.check(inventory, pools=pools)
 
     def _read(
         self,

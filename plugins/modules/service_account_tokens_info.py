@@ -65,7 +65,7 @@ import base64
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration, _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration, _go_flags, _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _tokens
 
 LONGEST = "service-account-max-token-expiration"
@@ -84,9 +84,10 @@ def requested(pods: Iterable[Mapping[str, Any]]) -> Iterator[float]:
 
 def longest(flags: Mapping[str, Any], pods: Iterable[Mapping[str, Any]]) -> float:
     """The longest validity of tokens, in seconds."""
+    flags = _go_flags.normalize(flags)
     limit = _duration.seconds(str(flags.get(LONGEST) or ""))
     # Kubernetes extends them by default.
-    extended = EXTENDED_SECONDS if str(flags.get(EXTENDED, True)).lower() == "true" else 0.0
+    extended = 0.0 if _go_flags.parse_bool(flags.get(EXTENDED)) is False else EXTENDED_SECONDS
     return max(limit or max(requested(pods), default=0.0), extended)
 
 

@@ -16,7 +16,7 @@ from lab.binaries import Builder
 from lab.process import LabError
 from lab.versions import LOCKS
 from tests.gate import digests
-from tests.new_version import rendering, table
+from tests.new_version import rendering, schemas, table
 from tests.new_version.trial import Finding, Trial
 
 
@@ -47,26 +47,31 @@ def try_binaries(versions: Mapping[str, str], cache: paths.Cache) -> list[Findin
     with tempfile.TemporaryDirectory(prefix="new-version-") as folder:
         rendered = rendering.render(Path(folder, "rendering"), kubernetes=versions["kubernetes"], etcd=versions["etcd"])
         print(f"  nodes with {', '.join(rendered.workers)}; {len(rendered.objects)} objects; {len(rendered.api_versions)} API versions")
-        return Trial(rendered, binaries=binaries, folder=Path(folder, "trial")).findings()
+        findings = Trial(rendered, binaries=binaries, folder=Path(folder, "trial")).findings()
+    differences = schemas.compare_with_help(versions["kubernetes"], binaries["kubernetes"])
+    return findings + [Finding("schema", f"{text}; adapt {schemas.READER}") for text in differences]
 
 
 def prepare(options: argparse.Namespace) -> str:
     """Returns an error message, or an empty string."""
     cache, kubernetes = paths.cache(), _version.parse(options.kubernetes)
     ours = _version.release(kubernetes).packages
-    print(f"[1/4] Read the dependencies of Kubernetes {kubernetes}")
+    print(f"[1/5] Read the dependencies of Kubernetes {kubernetes}")
     sources = golang.sources_of(cache, "k8s.io/kubernetes", str(kubernetes))
     upstream = table.of_upstream((sources / "build/dependencies.yaml").read_text(encoding="utf-8"))
     versions = table.chosen(str(kubernetes), upstream) | ({"etcd": str(_version.parse(options.etcd))} if options.etcd else {})
     for package, version in upstream.items():
         print(f"  {package}: upstream has {version}, and the collection gets {versions.get(package, ours[package])}")
-    print("[2/4] Add the checksums of the official files")
+    print("[2/5] Add the checksums of the official files")
     left = add_checksums(versions, build=options.build)
-    print("[3/4] Lock the Go modules, and download or build the binaries")
+    print("[3/5] Lock the Go modules, and download or build the binaries")
     builder = Builder(cache, find_downloads=lambda _missing: {}) if options.build else Builder(cache)
     builder.write_locks([(package, version) for package, version in versions.items() if not (LOCKS / package / version).is_dir()])
     builder.ensure(list(versions.items()), architectures=[platform.architecture()])
-    print("[4/4] Try the flags, configuration files and objects of the collection with these binaries")
+    print("[4/5] Generate the schemas of flags and configuration files")
+    for package in ("kubernetes", "etcd"):
+        print(f"  {schemas.generate(package, versions[package], cache).name}")
+    print("[5/5] Try the flags, configuration files and objects of the collection with these binaries")
     findings = try_binaries(versions, cache)
     for one in findings:
         print(textwrap.indent(f"{'ERROR' if one.is_error else 'deprecated'}: {one.place}: {one.text}", "  "))

@@ -43,7 +43,6 @@ def edits(versions: Mapping[str, str]) -> list[str]:
             found.append(f'{TABLE}: {package.name} gets "{minor}": its newest release for Kubernetes {minor}')
     if etcd.minor_version not in _version.ETCD_SUPPORTED:
         found.append(f'{RULES}: add "{etcd.minor_version}" to ETCD_KNOWN, ETCD_SUPPORTED and ETCD_MINIMUM_VERSIONS')
-        found.append(f"plugins/plugin_utils/_etcd/_flags.py: add the flags of etcd {etcd.minor_version}")
     image = _version.IMAGES["coredns"]
     if versions["coredns"] not in image.digests:
         found.append(f"{RULES}: add the digest of {image.tagged.format(version=versions['coredns'])} to IMAGES")

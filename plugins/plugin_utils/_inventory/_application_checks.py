@@ -27,7 +27,7 @@ TAKEN_DIRECTORIES = (
     *("/opt/cni", "/opt/containerd", "/var/log"),
     *(f"/var/lib/{name}" for name in ("cni", "containerd", "containers", "cri-dockerd", "crio", "docker", "kubelet", "quorate")),
 )
-MOVED_DIRECTORIES = (("workers_kubelet_flags", "root-dir"), ("container_runtime_config", "root"), ("container_runtime_config", "state"))
+MOVED_DIRECTORIES = (("container_runtime_config", "root"), ("container_runtime_config", "state"))
 
 
 @dataclasses.dataclass(frozen=True)
@@ -141,6 +141,7 @@ def _taken_directories(inventory: Inventory, node: str) -> Iterator[tuple[str, o
     for name in HOST_PATHS:
         value = inventory.option(node, name) or inventory.defaults.get(name)
         yield from ((name, path) for path in (value if isinstance(value, list) else [value]) if name != DIRECTORY)
+    yield "root-dir in workers_kubelet_flags", inventory.flags(node, "workers_kubelet_flags").get("root-dir")
     yield from ((f"{key} in {name}", inventory.of(node, name, {}).get(key)) for name, key in MOVED_DIRECTORIES)
     yield from (("a directory of the system or the cluster", path) for path in TAKEN_DIRECTORIES)
 

@@ -41,5 +41,6 @@ def _lost(inventory: Inventory) -> tuple[str, ...]:
 
 def _has_provider_id(inventory: Inventory, host: str) -> bool:
     """The cloud controller manager then needs no name."""
-    flags, config = (inventory.of(host, name, {}) for name in ("workers_kubelet_flags", "workers_kubelet_config"))
+    flags = inventory.flags(host, "workers_kubelet_flags")
+    config = inventory.of(host, "workers_kubelet_config", {})
     return "provider-id" in flags or "providerID" in config

@@ -161,7 +161,7 @@ def _subnets(inventory: Inventory) -> Subnets | None:
         return None
     if plugin.store(inventory) != KUBERNETES:
         return plugin.subnets(inventory, pods)
-    flags = inventory.of(inventory.masters[0], "masters_controller_manager_flags", {})
+    flags = inventory.flags(inventory.masters[0], "masters_controller_manager_flags")
     prefix = flags.get("node-cidr-mask-size-ipv4") or flags.get("node-cidr-mask-size") or NODE_PREFIX
     if not re.fullmatch(r"[12]?[0-9]|30", str(prefix)):
         return None

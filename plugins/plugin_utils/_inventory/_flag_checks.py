@@ -5,18 +5,20 @@
 
 from __future__ import annotations
 
+import dataclasses
 import ipaddress
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration, _go_flags
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import network, node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.module_utils._settings import merge
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import flag_value, scalar
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _label_checks, _network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import KUBERNETES, Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream._validation import Mistake
 
 Findings = Iterator[tuple[str, str]]
 """What is wrong, and the remedy."""
@@ -67,29 +69,31 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
         if host in masters:
             found += [*_dashes(own, API_SERVER, CONTROLLERS, SCHEDULER), *_api_server(own), *_authentication(own), *_controllers(own)]
         if host in nodes:
-            found += [*_dashes(own, KUBELET, PROXY, *plugin.flags), *_node(own)]
+            found += [*_dashes(own, KUBELET, PROXY, *plugin.flags), *_node_name(own), *_node(own), *_domain(own)]
         yield from (Problem(hosts=(host,), what=what, remedy=remedy) for what, remedy in found)
 
 
 def warnings(inventory: Inventory) -> list[str]:
     """Settings that a component accepts, but that are likely mistakes. It ignores some flags, because it has a configuration file."""
-    found = set()
+    found = []
     for host in inventory.hosts:
-        own = _Host(inventory, host)
-        if own.keeps(PROXY, "config"):
-            found |= {(PROXY, name) for name in own.flags(PROXY) if not PROXY_READS.fullmatch(name)}
-        if own.keeps(SCHEDULER, "config"):
-            found |= {(SCHEDULER, name) for name in own.flags(SCHEDULER) if SCHEDULER_IGNORES.fullmatch(name)}
-    return [
-        f"{show(name)} in {variable} has no effect, because the component has a configuration file. Use {variable.removesuffix('flags')}config."
-        for variable, name in sorted(found)
-    ] + [
-        f"{place} turns leader election off, so the masters work against each other. Keep it on."
-        for place in sorted(
-            {place for host in inventory.masters for place, flags in _elections(_Host(inventory, host)) if flags["leader-elect"] == "false"}
-        )
-        if len(inventory.masters) > 1
-    ]
+        found += [f"{what}. {remedy}." for what, remedy in _ignored_flags(_Host(inventory, host))]
+    for host in inventory.masters:
+        for place, flags in _elections(_Host(inventory, host)):
+            if flags["leader-elect"] in _go_flags.FALSE and len(inventory.masters) > 1:
+                found.append(f"{place} turns leader election off, so the masters work against each other. Keep it on.")
+    return list(dict.fromkeys(found))
+
+
+def check_pool(inventory: Inventory, variables: Mapping[str, Any]) -> Iterator[Mistake]:
+    """The checks of a worker, for the machines of a pool with these variables."""
+    name = "machine of a pool"
+    machine = _Host(dataclasses.replace(inventory, variables={**inventory.variables, name: variables}), name)
+    for what, remedy in (*_dashes(machine, KUBELET, PROXY, *_network.plugin_of(inventory).flags), *_node(machine)):
+        yield Mistake(what, remedy, is_error=True)
+    # Machines join with these, so pools that have them keep working.
+    for what, remedy in (*_domain(machine), *_ignored_flags(machine)):
+        yield Mistake(what, remedy)
 
 
 class _Host:
@@ -107,7 +111,8 @@ class _Host:
 
     def flags(self, variable: str) -> dict[str, str]:
         """The flags that the inventory adds or changes, as the unit has them."""
-        return {name: flag_value(value) for name, value in (self.given(variable) or {}).items() if value is not None and scalar(value)}
+        given = self.inventory.flags(self.name, variable)
+        return {name: flag_value(value) for name, value in given.items() if value is not None and scalar(value)}
 
     def keeps(self, variable: str, flag: str) -> bool:
         """Whether the inventory leaves a flag of the collection in the unit."""
@@ -118,6 +123,21 @@ class _Host:
         for key in path:
             value = value.get(key) if isinstance(value, Mapping) else None
         return value
+
+
+def _ignored_flags(host: _Host) -> Findings:
+    ignored = {
+        SCHEDULER: [name for name in host.flags(SCHEDULER) if SCHEDULER_IGNORES.fullmatch(name)],
+        PROXY: [name for name in host.flags(PROXY) if not PROXY_READS.fullmatch(name)],
+    }
+    for variable, names in ignored.items():
+        if not host.keeps(variable, "config"):
+            continue
+        for name in names:
+            yield (
+                f"{show(name)} in {variable} has no effect, because the component has a configuration file",
+                f"Use {variable.removesuffix('flags')}config",
+            )
 
 
 def _hidden(host: _Host, roles: tuple[str, ...]) -> Findings:
@@ -228,7 +248,7 @@ def _controllers(host: _Host) -> Findings:
         given, pods = _ipv4(flags.get("cluster-cidr", "")), network(host.value("cluster_pod_network"))
         if given and pods and not given.subnet_of(pods):
             yield _differs(host, CONTROLLERS, "cluster-cidr", setting="cluster_pod_network")
-        if flags.get("allocate-node-cidrs") == "false" and "cloud-provider" not in flags:
+        if flags.get("allocate-node-cidrs") in _go_flags.FALSE and "cloud-provider" not in flags:
             yield (
                 f"allocate-node-cidrs in {CONTROLLERS} is false, but {host.value('cluster_network')} needs the subnet of each node",
                 "Remove the flag",
@@ -240,7 +260,7 @@ def _controllers(host: _Host) -> Findings:
         lease, renewal = flags["leader-elect-lease-duration"], flags["leader-elect-renew-deadline"]
         # Another check finds a duration without a unit.
         are_durations = all(_duration.PATTERN.fullmatch(text.lstrip("+-")) for text in (lease, renewal))
-        if flags["leader-elect"] != "false" and are_durations and _duration.seconds(lease) <= _duration.seconds(renewal):
+        if flags["leader-elect"] not in _go_flags.FALSE and are_durations and _duration.seconds(lease) <= _duration.seconds(renewal):
             yield (
                 f"with {place}, the lease of the leader ({show(lease)}) is not longer than its renew deadline ({show(renewal)})",
                 "Set both, and make the lease the longer one",
@@ -254,20 +274,23 @@ def _elections(host: _Host) -> Iterator[tuple[str, dict[str, str]]]:
     election = host.config("masters_scheduler_config", "leaderElection")
     from_file = {flag: election[key] for key, flag in keys.items() if isinstance(election, Mapping) and key in election}
     for place, flags in (
-        (CONTROLLERS, merge(ours, host.given(CONTROLLERS) or {})),
+        (CONTROLLERS, merge(ours, host.inventory.flags(host.name, CONTROLLERS))),
         (f"masters_scheduler_config or {SCHEDULER}", merge(ours, from_file, host.flags(SCHEDULER))),
     ):
-        yield place, {flag: scalar(flags.get(flag, "")) or default for flag, default in of_kubernetes.items()}
+        yield place, {flag: flag_value(flags.get(flag, "")) or default for flag, default in of_kubernetes.items()}
 
 
-def _node(host: _Host) -> Findings:
-    flags = host.flags(KUBELET)
-    name = flags.get("hostname-override")
+def _node_name(host: _Host) -> Findings:
+    name = host.flags(KUBELET).get("hostname-override")
     if name and name.lower() != node_name(host.name):
         yield (
             f"hostname-override in {KUBELET} differs from the name in the certificate of the node",
             "Remove the flag. A node is named after its host in the inventory",
         )
+
+
+def _node(host: _Host) -> Findings:
+    flags = host.flags(KUBELET)
     for label in filter(None, flags.get("node-labels", "").split(",")):
         if not _label_checks.kubelet_may_set(key := label.partition("=")[0]):
             yield f"node-labels in {KUBELET} has {show(key)}, but kubelet does not start with this label", "Move the label to node_labels"
@@ -278,7 +301,19 @@ def _node(host: _Host) -> Findings:
         usual=HEALTH_PORTS[KUBELET],
         address=flags.get("healthz-bind-address", host.config(config, "healthzBindAddress")),
     )
-    domain = flags.get("cluster-domain", host.config(config, "clusterDomain"))
+    if listens := host.config("workers_kube_proxy_config", "healthzBindAddress"):
+        address, colon, port = str(listens).rpartition(":")
+        yield from _unreachable(
+            "healthzBindAddress in workers_kube_proxy_config",
+            port=port if colon else None,
+            usual=HEALTH_PORTS[PROXY],
+            address=(address.strip("[]") or None) if colon else port,
+        )
+
+
+def _domain(host: _Host) -> Findings:
+    config = "workers_kubelet_config"
+    domain = host.flags(KUBELET).get("cluster-domain", host.config(config, "clusterDomain"))
     inventory = host.inventory
     own_dns = any(
         inventory.option(master, "addons_coredns") is False or inventory.of(master, "addons_corefile_template", "")
@@ -288,12 +323,4 @@ def _node(host: _Host) -> Findings:
         yield (
             f"{config} or {KUBELET} sets the domain {show(domain)}, but DNS answers for cluster_domain",
             "Remove it, and set cluster_domain",
-        )
-    if listens := host.config("workers_kube_proxy_config", "healthzBindAddress"):
-        address, colon, port = str(listens).rpartition(":")
-        yield from _unreachable(
-            "healthzBindAddress in workers_kube_proxy_config",
-            port=port if colon else None,
-            usual=HEALTH_PORTS[PROXY],
-            address=(address.strip("[]") or None) if colon else port,
         )

@@ -12,6 +12,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import address_problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion, _replacement, _scale, _versions
 
@@ -137,6 +138,10 @@ class Inventory:
         """Value of a variable for a host."""
         value = self.variables.get(host, {}).get(name)
         return default if value is None else value
+
+    def flags(self, host: str, name: str) -> dict[str, Any]:
+        """The flags of a program of Kubernetes in this variable, by the names that the program reads."""
+        return _go_flags.normalize(self.of(host, name, {}))
 
     def option(self, host: str, name: str) -> Any:
         """Value of a variable for a host, or the default of its role."""

@@ -67,7 +67,7 @@ def warnings(inventory: Inventory) -> list[str]:
 def _flags_with_networks(inventory: Inventory, node: str) -> Iterator[tuple[str, str, list[str]]]:
     """The variable, the name and the values of each flag of a node that has one value for each family."""
     for variable, names in FLAGS_WITH_BOTH_FAMILIES.items():
-        flags = inventory.of(node, variable, {})
+        flags = inventory.flags(node, variable)
         yield from ((variable, name, [one.strip() for one in scalar(flags[name]).split(",")]) for name in names if name in flags)
 
 
@@ -131,7 +131,7 @@ def _dual_stack(inventory: Inventory, given: Mapping[str, str]) -> Findings:
 
 
 def _room(inventory: Inventory, pods: ipaddress.IPv6Network) -> Findings:
-    prefix = str(inventory.of(inventory.masters[0], CONTROLLERS, {}).get("node-cidr-mask-size-ipv6") or NODE_PREFIX)
+    prefix = str(inventory.flags(inventory.masters[0], CONTROLLERS).get("node-cidr-mask-size-ipv6") or NODE_PREFIX)
     if not re.fullmatch(r"[0-9]{1,3}", prefix):
         return
     bits, remedy = int(prefix) - pods.prefixlen, f"Use a /{int(prefix) - 12}, or set node-cidr-mask-size-ipv6 in {CONTROLLERS}"
@@ -175,5 +175,5 @@ def _node_settings(inventory: Inventory, node: str, *, services: ipaddress.IPv6N
             yield f"{name} in {variable} begins with IPv6, but the certificates and the other components have IPv4 first", "Remove the flag"
         elif given and services and given.network_address != services.network_address:
             yield f"{name} in {variable} has {given}, but DNS has its address in {services}", f"Remove the flag, and set {SERVICES_IPV6}"
-    if inventory.of(node, CONTROLLERS, {}).get("node-cidr-mask-size"):
+    if inventory.flags(node, CONTROLLERS).get("node-cidr-mask-size"):
         yield f"{CONTROLLERS} has node-cidr-mask-size, which Kubernetes refuses with dual stack", "Rename it to node-cidr-mask-size-ipv4"

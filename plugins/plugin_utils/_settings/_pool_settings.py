@@ -56,6 +56,21 @@ def kinds_of_pools(inventory: Inventory, *, templar: Any, task_vars: Mapping[str
     return found
 
 
+def read_mappings(
+    inventory: Inventory, names: Sequence[str], *, templar: Any, task_vars: Mapping[str, Any], folder: str
+) -> dict[str, dict[str, Any]]:
+    """For each pool, those of these variables that are set, and that can be computed before a machine exists."""
+    found: dict[str, dict[str, Any]] = {}
+    for pool, settings in _pool_checks.settings(inventory.setting(_pool_checks.VARIABLE)).items():
+        machine = evaluator(templar, task_vars, {**settings, "inventory_dir": folder, "inventory_hostname": pool})
+        found[pool] = {}
+        for name in names:
+            with contextlib.suppress(_expressions.ExpressionError):
+                if name in machine.given() and isinstance(value := machine.for_roles(name), Mapping):
+                    found[pool][name] = value
+    return found
+
+
 def problems(
     inventory: Inventory,
     *,

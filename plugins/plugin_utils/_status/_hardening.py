@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import flag_value
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._flag_checks import ADMISSION_PLUGINS
@@ -18,8 +19,10 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model 
 CATEGORY = "hardening"
 
 # Patterns for a value as a flag would have it. A key that the inventory removes is empty, and has the default of upstream.
-_REMOVED, _FALSE, _TRUE = "", "false", "true"
-_NOT_TRUE, _NOT_FALSE, _NO_LIMIT, _PORT = "false|", "true|", r"-\d+|0|", r"[1-9]\d*"
+_REMOVED = ""
+_FALSE = "|".join(_go_flags.FALSE)
+_TRUE = "|".join(_go_flags.TRUE)
+_NOT_TRUE, _NOT_FALSE, _NO_LIMIT, _PORT = f"{_FALSE}|", f"{_TRUE}|", r"-\d+|0|", r"[1-9]\d*"
 _NOT_LOOPBACK = r"(?!127\.).*"
 
 _API, _KUBELET, _KUBELET_FLAGS = "masters_api_server_flags", "workers_kubelet_config", "workers_kubelet_flags"
@@ -167,4 +170,6 @@ def _text(setting: str, value: Any) -> str | None:
             return None
         if (value := value[key]) is None:
             return _REMOVED
+        if key.endswith("_flags") and isinstance(value, Mapping):
+            value = _go_flags.normalize(value)
     return flag_value(value)

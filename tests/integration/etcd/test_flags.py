@@ -7,11 +7,12 @@ import subprocess
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._flags import FLAGS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._flags import list_flags
 
 from .harness import NEWER, OLDER, binaries
 
 VERSIONS = {(3, 6): OLDER, (3, 7): NEWER}
+FLAGS = {minor: list_flags(minor) or frozenset() for minor in VERSIONS}
 
 
 def has_flag(version: str, flag: str) -> bool:

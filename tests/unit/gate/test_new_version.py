@@ -39,7 +39,7 @@ def test_a_new_minor_version_takes_no_package_back() -> None:
         pytest.param({}, [], id="defaults"),
         pytest.param({"kubernetes": f"{NEWEST['kubernetes']}00"}, ["kubernetes gets"], id="patch"),
         pytest.param({"kubernetes": f"{NEXT}.0"}, ["KUBERNETES", "kubernetes gets", "etcd gets", "coredns gets", "crio gets"], id="minor"),
-        pytest.param({"etcd": f"{_version.NEXT['etcd']}.0"}, ["etcd gets", "ETCD_SUPPORTED", "_flags.py"], id="minor version of etcd"),
+        pytest.param({"etcd": f"{_version.NEXT['etcd']}.0"}, ["etcd gets", "ETCD_SUPPORTED"], id="minor version of etcd"),
         pytest.param({"coredns": "1.100.0"}, ["coredns gets", "coredns:v1.100.0 to IMAGES"], id="image without a digest"),
     ],
 )

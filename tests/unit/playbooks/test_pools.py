@@ -50,7 +50,7 @@ COMMON = {
     "artifacts_directory": "{{ inventory_dir }}/../programs",
     "artifacts_mirror": "https://mirror.example.com/k8s",
     "cluster_api_endpoint": "api.example.com:6443",
-    "workers_kubelet_config": {"maxPods": "{{ 10 * 5 }}"},
+    "workers_kubelet_config": "{{ {'maxPods': 10 * 5} }}",
     "workers_kube_proxy_mode": "",
     "cluster_pools": {
         "web": {"network": "10.0.1.0/24", "maximum": 5},
@@ -150,7 +150,7 @@ def files_of(published, pool, name="web-1"):
 
 def test_machine_gets_the_variables_of_all_and_its_own_values(published):
     files = files_of(published, "web", name="123")
-    assert int(yaml.safe_load(files["/etc/kubernetes/kubelet/config.yaml"])["maxPods"]) == 50
+    assert yaml.safe_load(files["/etc/kubernetes/kubelet/config.yaml"])["maxPods"] == 50
     proxy = yaml.safe_load(files["/etc/kubernetes/kube-proxy/config.yaml"])
     assert (proxy["hostnameOverride"], proxy["mode"]) == ("123", "iptables")
     assert "--node-ip=10.0.1.7" in files["/etc/systemd/system/kubelet.service"]

@@ -9,7 +9,7 @@ import copy
 from collections.abc import Iterator
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags, _settings
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import API_SERVER
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
@@ -35,7 +35,7 @@ def survey_authentication(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterat
     config = _values.without_keys(document, "apiVersion", "kind")
     anonymous = config.pop("anonymous", None)
     if not anonymous:
-        anonymous = {"enabled": host.get_flag(API_SERVER, "anonymous-auth", "true").lower() in ("true", "t", "1")}
+        anonymous = {"enabled": host.get_flag(API_SERVER, "anonymous-auth", "true") in _go_flags.TRUE}
 
     if not anonymous.get("enabled"):
         yield Difference("The API servers answer anonymous health checks, because the load balancers need them.")
@@ -48,9 +48,7 @@ def survey_authentication(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterat
 
     if host.get_flag(API_SERVER, "oidc-issuer-url"):
         config["jwt"] = [_build_jwt_authenticator(host)]
-        yield Difference(
-            "The OIDC flags become an AuthenticationConfiguration, which accepts all asymmetric signing algorithms."
-        )
+        yield Difference("The OIDC flags become an AuthenticationConfiguration, which accepts all asymmetric signing algorithms.")
     if config:
         yield ImportedSetting("masters_authentication_config", config)
 
@@ -91,9 +89,7 @@ def check_authorization(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator
         values = flags.get("authorization-mode", ["AlwaysAllow"])
         modes = ",".join(values).split(",")
     if set(modes) != {"Node", "RBAC"}:
-        yield Refusal(
-            f"The API server has the authorizers {show(','.join(modes))}", "Use Node and RBAC, as the collection does"
-        )
+        yield Refusal(f"The API server has the authorizers {show(','.join(modes))}", "Use Node and RBAC, as the collection does")
 
 
 def survey_admission(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
@@ -138,6 +134,4 @@ def survey_audit(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Survey
     if logs_to_stdout:
         yield ImportedSetting(_flag_checks.API_SERVER, {"audit-log-path": "-"})
     elif not all(host.get_flag(API_SERVER, f"audit-log-max{limit}") for limit in ("age", "backup", "size")):
-        yield Difference(
-            "Audit logs are kept for 30 days, in 10 files of 100 MB, unless the flags audit-log-max* say otherwise."
-        )
+        yield Difference("Audit logs are kept for 30 days, in 10 files of 100 MB, unless the flags audit-log-max* say otherwise.")

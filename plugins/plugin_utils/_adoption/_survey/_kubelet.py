@@ -12,6 +12,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import (
     DIRECTORY,
@@ -86,9 +87,7 @@ def survey_kubelet(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Surve
     if not kubelet["config"]:
         yield Refusal("kubelet has no configuration file", "Restore it with kubeadm upgrade node phase kubelet-config")
     if host.get_kubelet_flag("root-dir", ROOT_DIRECTORY).rstrip("/") != ROOT_DIRECTORY:
-        yield Refusal(
-            f"The directory of kubelet is not {ROOT_DIRECTORY}", "Drain the node, and mount the directory there"
-        )
+        yield Refusal(f"The directory of kubelet is not {ROOT_DIRECTORY}", "Drain the node, and mount the directory there")
     if host.get_kubelet_setting("cgroup-driver", "cgroupDriver") == "cgroupfs":
         yield _containerd.CGROUPFS_REFUSAL
     yield from _import_config(cluster, host)
@@ -140,7 +139,7 @@ def _has_replaceable_certificate(host: KubeadmHost) -> bool:
     if certificate != SERVING_CERTIFICATE or key != SERVING_KEY:
         return False
     bootstraps = host.get_kubelet_setting("rotate-server-certificates", "serverTLSBootstrap")
-    return scalar(bootstraps) != "true"
+    return scalar(bootstraps) not in _go_flags.TRUE
 
 
 def _has_trusted_certificate(cluster: KubeadmCluster, host: KubeadmHost) -> bool:
@@ -182,7 +181,6 @@ def _check_static_pod(file: str, pod: Mapping[str, Any]) -> Iterator[SurveyFindi
     for path in pod["paths"]:
         if _EXPIRING_PATH.fullmatch(path):
             yield Difference(
-                f"The static pod {show(name)} uses {show(path)}, which nothing renews. "
-                "Replace it before it expires, and before rotate_ca."
+                f"The static pod {show(name)} uses {show(path)}, which nothing renews. Replace it before it expires, and before rotate_ca."
             )
             return

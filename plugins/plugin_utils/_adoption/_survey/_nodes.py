@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
     Difference,
@@ -25,9 +26,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 # What the role node sets. A test compares them.
 SYSCTL_LIMITS = {"fs.inotify.max_user_instances": 8192, "fs.inotify.max_user_watches": 524288}
 LOCATION_VARIABLES = {"topology.kubernetes.io/zone": "node_zone", "topology.kubernetes.io/region": "node_region"}
-_TEMPORARY_TAINT = re.compile(
-    r"node\.(cloudprovider\.)?kubernetes\.io/.*|.*agent-not-ready|.*ClusterAutoscaler|weave\.works/kured.*"
-)
+_TEMPORARY_TAINT = re.compile(r"node\.(cloudprovider\.)?kubernetes\.io/.*|.*agent-not-ready|.*ClusterAutoscaler|weave\.works/kured.*")
 _USER_LABEL = re.compile(r"[^/]+|node-role\.kubernetes\.io/(?!control-plane$).+")
 """Labels with another domain may belong to a controller. They stay on the Node."""
 
@@ -72,7 +71,7 @@ def _list_user_taints(host: KubeadmHost) -> list[str]:
 
 def survey_system(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
     system = host.answer["system"]
-    if system["has_swap"] or scalar(host.get_kubelet_setting("fail-swap-on", "failSwapOn")) == "false":
+    if system["has_swap"] or scalar(host.get_kubelet_setting("fail-swap-on", "failSwapOn")) in _go_flags.FALSE:
         yield ImportedSetting("node_keep_swap", value=True)
     if system["unloadable"]:
         default_modules = _expressions.known().default("node_modules")

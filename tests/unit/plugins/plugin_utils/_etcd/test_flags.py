@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._flags import FLAGS, problems
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._flags import list_flags, problems
 
 OLD, NEW = (3, 6), (3, 7)
 
@@ -46,4 +46,6 @@ def test_all_problems_are_listed_at_once() -> None:
 
 
 def test_no_experimental_flag_is_left_in_3_7() -> None:
-    assert [flag for flag in FLAGS[NEW] if flag.startswith("experimental-")] == []
+    flags = list_flags(NEW)
+    assert flags
+    assert [flag for flag in flags if flag.startswith("experimental-")] == []

@@ -102,6 +102,21 @@ def test_masters_without_leader_election_are_a_warning() -> None:
     assert warning.startswith(f"{CONTROLLERS} turns leader election off")
 
 
+@pytest.mark.parametrize("separator", ["-", "_"])
+@pytest.mark.parametrize("off", [False, 0, 0.0, "0", "f", "F", "false", "False", "FALSE"])
+def test_guards_read_each_spelling_of_go(off: Any, separator: str) -> None:
+    flags = {name.replace("-", separator): off for name in ("leader-elect", "allocate-node-cidrs")}
+    [problem] = _flag_checks.problems(inventory({CONTROLLERS: flags}))
+    [warning] = _flag_checks.warnings(inventory({CONTROLLERS: flags}))
+    assert "allocate-node-cidrs" in problem.what
+    assert "leader election" in warning
+
+
+def test_null_with_an_underscore_removes_no_flag() -> None:
+    [problem] = _flag_checks.problems(inventory({API_SERVER: {"oidc_client_id": "a", "authentication_config": None}}))
+    assert "oidc-client-id" in problem.what
+
+
 def test_checks_know_what_the_roles_set() -> None:
     texts = [
         path.read_text(encoding="utf-8") for role in ("masters", "workers") for path in _expressions.ROLES.glob(f"{role}/vars/**/*.yml")

@@ -35,6 +35,8 @@ OFF = [
     ({"etcd_flags": {"peer-cert-allowed-cn": None}}, "as peers"),
     ({KUBELET: {"seccompDefault": False}}, "seccomp"),
     ({FLAGS: {"seccomp-default": False}}, "seccomp"),
+    ({FLAGS: {"seccomp-default": 0}}, "seccomp"),
+    ({FLAGS: {"anonymous_auth": "T"}}, "kubelet accepts anonymous"),
     ({KUBELET: {"podPidsLimit": -1}}, "process limit"),
     ({KUBELET: {"podPidsLimit": None}}, "process limit"),
     ({KUBELET: {"authentication": {"anonymous": {"enabled": True}}}}, "accepts anonymous"),

@@ -1,0 +1,195 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: compares the flags and the configuration of one program with its schema.
+
+A wrong type is an error, because the program does not start with it. An unknown name is only a warning, because another
+patch release or a build of the user may know it. No message repeats a text, which may be a secret.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import difflib
+import json
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import flag_value
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _schema, _types
+
+# The other programs do not start with an unknown key.
+IGNORE_UNKNOWN_KEYS = ("kubelet", "kube-proxy")
+MIN_SIMILARITY = 0.8
+
+
+@dataclasses.dataclass(frozen=True)
+class Mistake:
+    """What is wrong with a setting. If it is no error, it is a warning."""
+
+    what: str
+    remedy: str
+    is_error: bool = False
+
+
+class Validator:
+    """Validates settings for one version of a program."""
+
+    def __init__(self, program: _schema.Program, *, schema: _schema.Schema, version: str) -> None:
+        self._program = program
+        self._schema = schema
+        self._version = version
+        self._flags = schema.flags[program.name]
+        self._config = schema.configs.get(program.name, {})
+
+    def validate_flags(self, flags: Mapping[str, Any]) -> Iterator[Mistake]:
+        for key, value in flags.items():
+            written = str(key)
+            name = written.replace("_", "-") if self._program.package == "kubernetes" else written
+            place = f"{show_name(written.partition('=')[0])} in {self._program.flags_variable}"
+            if name != written and name in self._flags:
+                yield Mistake(f"{place} has an underscore, but flags are merged by their exact names", f"Write {name}")
+            text = "" if value is None else flag_value(value)
+            # _flag_checks refuses leading dashes.
+            if text and not written.startswith("-"):
+                yield from self._validate_flag(name, text, place=place)
+
+    def validate_config(self, config: Mapping[str, Any]) -> Iterator[Mistake]:
+        variable = self._program.config_variable
+        yield from self._validate_value(config, self._config, place=variable)
+        gates = config.get("featureGates")
+        if "featureGates" in self._config and isinstance(gates, Mapping):
+            for name, value in gates.items():
+                if isinstance(value, bool):
+                    yield from self._validate_gate(str(name), is_on=value, place=f"{variable}.featureGates")
+
+    def _validate_flag(self, name: str, text: str, *, place: str) -> Iterator[Mistake]:
+        if name not in self._flags:
+            # _etcd/_flags refuses it, and knows the successors of removed flags.
+            if self._program.name != "etcd" or not self._schema.describes(self._version):
+                yield self._report_unknown(place, effect="does not start with it", remedy=self._suggest_flag(name))
+        elif name == "feature-gates":
+            yield from self._validate_gates_flag(text, place=place)
+        elif needed := _types.check_flag(text, self._flags[name]):
+            yield self._report_type(place, needed, remedy=f"Write {needed}")
+
+    def _validate_gates_flag(self, text: str, *, place: str) -> Iterator[Mistake]:
+        for item in filter(None, text.split(",")):
+            name, _, value = item.partition("=")
+            is_on = _go_flags.parse_bool(value.strip())
+            if is_on is None:
+                yield self._report_type(place, "true or false for each gate", remedy="Write a mapping: {NAME: true}")
+            else:
+                # The control plane accepts a component before the name, as in kube:NAME.
+                yield from self._validate_gate(name.rpartition(":")[2].strip(), is_on=is_on, place=place)
+
+    def _validate_gate(self, name: str, *, is_on: bool, place: str) -> Iterator[Mistake]:
+        gates = self._schema.gates
+        place = f"the gate {show_name(name)} of {place}"
+        if name not in gates:
+            yield self._report_unknown(place, effect="does not start with it", remedy=_suggest(name, gates))
+        elif gates[name] not in (None, is_on):
+            what = f"{place} is locked to {json.dumps(gates[name])} in {self._title}, which does not start with it"
+            yield Mistake(what, "Remove it")
+
+    def _validate_value(self, value: Any, expected: Any, *, place: str) -> Iterator[Mistake]:
+        if value is None:
+            return
+        if needed := _types.check_config(value, expected):
+            yield self._report_type(place, needed, remedy=_show_form(value, expected) or f"Write {needed}")
+        elif isinstance(expected, list):
+            for index, item in enumerate(value):
+                yield from self._validate_value(item, expected[0], place=f"{place}[{index}]")
+        elif isinstance(expected, Mapping):
+            yield from self._validate_mapping(value, expected, place=place)
+
+    def _validate_mapping(self, mapping: Mapping[Any, Any], fields: Mapping[str, Any], *, place: str) -> Iterator[Mistake]:
+        effect = "ignores it" if self._program.name in IGNORE_UNKNOWN_KEYS else "does not start with it"
+        for key, value in mapping.items():
+            key_place = f"{place}.{show_name(str(key))}"
+            expected = fields.get(key, fields.get("*"))
+            if expected is not None:
+                yield from self._validate_value(value, expected, place=key_place)
+            elif value is not None:
+                yield self._report_unknown(key_place, effect=effect, remedy=self._suggest_key(str(key), fields))
+
+    @property
+    def _title(self) -> str:
+        return f"{self._program.name} {self._schema.version}"
+
+    def _report_type(self, place: str, needed: str, *, remedy: str) -> Mistake:
+        return Mistake(f"{place} is not {needed}, so {self._program.name} would not start", remedy, is_error=True)
+
+    def _report_unknown(self, place: str, *, effect: str, remedy: str) -> Mistake:
+        if self._schema.describes(self._version):
+            return Mistake(f"{place} is unknown to {self._title}, which {effect}", remedy or "Remove it")
+        return Mistake(
+            f"{place} is unknown to {self._title}, and the collection has no schema of {self._version}",
+            remedy or "Check that this version knows it",
+        )
+
+    def _suggest_flag(self, name: str) -> str:
+        if "=" in name:
+            return "Write it as NAME: VALUE"
+        if flag := _find_respelled(name, self._flags):
+            return f"Did you mean {flag}?"
+        if key := _find_respelled(name, self._config):
+            return f"Set {key} in {self._program.config_variable}"
+        owners = [program.flags_variable for program in _schema.PROGRAMS if name in self._schema.flags.get(program.name, ())]
+        if owners:
+            return f"Move it to {' or '.join(owners)}"
+        return _suggest(name, self._flags)
+
+    def _suggest_key(self, name: str, siblings: Mapping[str, Any]) -> str:
+        if key := _find_respelled(name, siblings):
+            return f"Did you mean {key}?"
+        paths = [path for path in _list_paths(self._config) if _find_respelled(name, [path[-1], "".join(path)])]
+        if paths:
+            return f"Did you mean {' or '.join(map(_show_path, paths))} at the top level?"
+        # With a configuration file, the others ignore many of their flags.
+        if self._program.name == "kubelet" and (flag := _find_respelled(name, self._flags)):
+            return f"Set {flag} in {self._program.flags_variable}"
+        return _suggest(name, siblings)
+
+
+def _fold(name: str) -> str:
+    return re.sub(r"[-_.]", "", name).lower()
+
+
+def _find_respelled(name: str, known: Iterable[str]) -> str:
+    """The known name that differs only in case and separators."""
+    return next((candidate for candidate in known if _fold(candidate) == _fold(name)), "")
+
+
+def _suggest(name: str, known: Iterable[str]) -> str:
+    by_folded = {_fold(candidate): candidate for candidate in known}
+    matches = difflib.get_close_matches(_fold(name), by_folded, n=1, cutoff=MIN_SIMILARITY)
+    return f"Did you mean {by_folded[matches[0]]}?" if matches else ""
+
+
+def _list_paths(fields: Mapping[str, Any]) -> Iterator[tuple[str, ...]]:
+    for key, expected in fields.items():
+        yield (key,)
+        if isinstance(expected, Mapping):
+            yield from ((key, *path) for path in _list_paths(expected))
+
+
+def _show_path(path: tuple[str, ...]) -> str:
+    return "{" + ": {".join(path) + ": ..." + "}" * len(path)
+
+
+def _show_form(value: Any, expected: Any) -> str:
+    """How to write a value whose meaning is clear."""
+    if isinstance(expected, list):
+        return "Write it as [FIRST, SECOND], also if it has one item"
+    if isinstance(expected, Mapping):
+        return "Write it as {NAME: VALUE}"
+    if expected == "string" and isinstance(value, (int, float)):
+        return f'Write it in quotes: "{json.dumps(value)}"'
+    if isinstance(value, str) and expected != "quantity" and not _types.check_flag(value, expected):
+        form = json.dumps(_go_flags.parse_bool(value)) if expected == "bool" else value.strip()
+        return f"Write {form} without quotes. If a template computes it, let one template return the whole mapping"
+    return ""

@@ -1,0 +1,149 @@
+"""Settings of hosts and pools against the schemas of upstream. tests/integration/new_version asks the binaries."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+import yaml
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _scale, _schema_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _program_settings
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _partial_settings, _schema
+from tests.defaults import DEFAULTS
+from tests.new_version import schemas
+
+API = "masters_api_server_flags"
+CONFIG = "workers_kubelet_config"
+FLAGS = "workers_kubelet_flags"
+PROXY = "workers_kube_proxy_config"
+MEMORY = {"memory.available": "500Mi"}
+
+
+def check(variables: dict[str, Any], *, pools: Any = None, is_new: bool = True) -> tuple[list[Problem], list[str]]:
+    inventory = Inventory(
+        groups={"masters": ["m1"], "workers": ["w1"]},
+        variables={"m1": variables, "w1": variables},
+        connections={},
+        defaults=DEFAULTS,
+        scale=_scale.Scale(merged_eviction=is_new),
+    )
+    return _schema_checks.check(inventory, pools=pools or {})
+
+
+@pytest.mark.parametrize(
+    "variables",
+    [
+        {CONFIG: {"maxPods": 200.0, "failSwapOn": "n", "podPidsLimit": None, "removed": None, "clusterDNS": ["10.0.0.1"]}},
+        {CONFIG: {"reservedMemory": [{"numaNode": 0, "limits": {"memory": "1Gi", "cpu": 1}}]}},
+        {CONFIG: {"evictionHard": MEMORY}},
+        {CONFIG: {"maxPods": "unread"}, FLAGS: {"config": "/etc/own.yaml"}},
+        {PROXY: {"mode": 1}, "cluster_kube_proxy": False},
+        {FLAGS: {"max-pods": "0x10", "fail-swap-on": "F", "removed": None}},
+        {API: {"default-watch-cache-size": 1, "audit-log-batch-max-size": 2.0, "feature-gates": "kube:AllAlpha=False"}},
+        {"etcd_flags": {"feature-gates": {"LeaseCheckpoint": True}}, "flannel_flags": {"log_backtrace_at": "a.go:1"}},
+    ],
+)
+def test_valid_settings(variables: dict[str, Any]) -> None:
+    assert check(variables) == ([], [])
+
+
+@pytest.mark.parametrize(
+    ("variables", "expected"),
+    [
+        ({CONFIG: {"max-pods": 200}}, "maxPods?"),
+        ({CONFIG: {"MaxPod": 200}}, "maxPods?"),
+        ({CONFIG: {"node-ip": "10.0.0.1"}}, FLAGS),
+        ({CONFIG: {"authorization-mode": "Webhook"}}, "{authorization: {mode: ...}}"),
+        ({CONFIG: {"registerWithTaints": [{"key": "a", "efect": "NoSchedule"}]}}, "effect?"),
+        ({CONFIG: {"featureGates": {"allAlpha": True}}}, "AllAlpha?"),
+        ({CONFIG: {"featureGates": {"NodeSwap": False}}}, "locked to true"),
+        ({CONFIG: {1: 2}}, "unknown"),
+        ({PROXY: {"strictARP": True}}, "{ipvs: {strictARP: ...}}"),
+        ({"masters_scheduler_config": {"profile": []}}, "does not start"),
+        ({FLAGS: {"maxPods": 200}}, "max-pods?"),
+        ({FLAGS: {"max_pods": 200}}, "max-pods"),
+        ({FLAGS: {"shutdown-grace-period": "1m"}}, f"shutdownGracePeriod in {CONFIG}"),
+        ({API: {"node-monitor-period": "1s"}}, "masters_controller_manager_flags"),
+        ({API: {"feature-gates": {"PodSecurityPolicy": True}}}, "PodSecurityPolicy"),
+        ({"flannel_flags": {"ip_masq": True}}, "ip-masq?"),
+        ({"flannel_flags": {"future": 1}, "cluster_versions": {"flannel": "0.99.0"}}, "no schema of 0.99.0"),
+        ({"etcd_flags": {"feature-gates": "LeaseCheckpoint=true"}}, "InitialCorruptCheck"),
+        ({FLAGS: {"eviction-hard": "memory.available<1Gi"}}, "nodefs.available"),
+        ({FLAGS: {"kube-reserved": "cpu=1,memory=1Gi"}, CONFIG: {"kubeReserved": {"pid": "100"}}}, "turns off pid"),
+        ({CONFIG: {"evictionHard": {}}}, "memory.available"),
+        ({CONFIG: {"evictionHard": {"nodefs.available": None}}}, "0%"),
+    ],
+)
+def test_warning(variables: dict[str, Any], expected: str) -> None:
+    errors, [warning] = check(variables)
+    assert not errors
+    assert expected in warning
+
+
+@pytest.mark.parametrize(
+    ("variables", "expected"),
+    [
+        ({CONFIG: {"maxPods": "200"}}, "200 without quotes"),
+        ({CONFIG: {"maxPods": True}}, "whole number"),
+        ({CONFIG: {"maxPods": 2**31}}, "2147483647"),
+        ({CONFIG: {"failSwapOn": "False"}}, "false without quotes"),
+        ({CONFIG: {"kubeReserved": {"cpu": 1}}}, '"1"'),
+        ({CONFIG: {"clusterDNS": "10.0.0.1"}}, "["),
+        ({CONFIG: {"evictionHard": "memory.available<1Gi"}}, "{"),
+        ({PROXY: {"ipvs": {"strictARP": "yes"}}}, "true or false"),
+        ({FLAGS: {"eviction-soft": MEMORY}}, "NAME<VALUE"),
+        ({API: {"profiling": "no"}}, "true or false"),
+        ({API: {"feature-gates": ["AllAlpha"]}}, "true"),
+        ({"etcd_flags": {"heartbeat-interval": "100ms"}}, "whole number"),
+    ],
+)
+def test_wrong_type_is_refused_with_the_right_form(variables: dict[str, Any], expected: str) -> None:
+    [error], warnings = check(variables)
+    assert not warnings
+    assert expected in error.remedy
+
+
+def test_messages_repeat_no_secret() -> None:
+    errors, warnings = check({CONFIG: {"staticPodURLHeader": {"A": "hunter2"}}, API: {"token=hunter2": "hunter2"}})
+    assert (len(errors), len(warnings)) == (1, 1)
+    assert "hunter2" not in str((errors, warnings))
+
+
+def test_running_cluster_is_warned_until_it_chooses() -> None:
+    _errors, [warning] = check({CONFIG: {"evictionHard": MEMORY}}, is_new=False)
+    assert _partial_settings.MERGE in warning
+    for choice in (True, False):
+        assert check({CONFIG: {"evictionHard": MEMORY, _partial_settings.MERGE: choice}}, is_new=False) == ([], [])
+
+
+def test_pools_get_the_checks_of_workers() -> None:
+    pools = {"web": {CONFIG: {"max-pods": 1, "failSwapOn": 0}, FLAGS: {"healthz-port": 1}}, "batch": {}}
+    errors, [warning] = check({}, pools=pools)
+    assert [error.place for error in errors] == ["pool web", "pool web"]
+    assert warning.startswith("pool web")
+
+
+def test_no_schema_is_loaded_without_settings() -> None:
+    _schema.load.cache_clear()
+    check({CONFIG: {}})
+    assert _schema.load.cache_info().misses == 0
+
+
+@pytest.mark.parametrize(("package", "version"), schemas.list_defaults())
+def test_default_version_has_its_schema(package: str, version: str) -> None:
+    assert _schema.load(package, version).version == version, "run: python -m tests.new_version.schemas"
+
+
+@pytest.mark.parametrize(("package", "version"), schemas.list_defaults())
+def test_check_of_durations_agrees_with_the_schema(package: str, version: str) -> None:
+    for flags in _schema.load(package, version).flags.values():
+        typed = {name: kind == "duration" for name, kind in flags.items() if kind != "any"}
+        assert {name: _program_settings.is_duration_flag(name) for name in typed} == typed
+
+
+def test_check_knows_the_gates_of_the_role_etcd() -> None:
+    variables = yaml.safe_load((_expressions.ROLES / "etcd/vars/main/flags.yml").read_text(encoding="utf-8"))
+    assert variables["__etcd_flags"]["feature-gates"] == dict.fromkeys(_partial_settings.ETCD_GATES, True)
