@@ -22,6 +22,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units, _users
 
+LOGIND_DROP_INS = "/etc/systemd/logind.conf.d/"
+
 READINESS_POLL_SECONDS = 0.25
 """Pause between two readiness checks of a component."""
 
@@ -107,6 +109,9 @@ class ComponentOnHost:
         """Run all steps of the plan that come before the start. This may stop the unit and remove files."""
         self._record_plan()
         self._carry_out()
+        if any(step.target.startswith(LOGIND_DROP_INS) for step in self.steps):
+            # Before systemd 253, only this signal reloads it. A logind that does not run reads the files at its start.
+            _host.run(["systemctl", "kill", "--signal=HUP", "systemd-logind.service"], check=False)
         if self.has_step("start", "restart"):
             _drift.prepare_start(self._component.name)
 

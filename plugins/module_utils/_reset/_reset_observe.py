@@ -41,7 +41,7 @@ RECORDS = (
 )
 INTERFACES = "/sys/class/net"
 SETTINGS = "/etc/"
-# kubelet writes it for a graceful shutdown.
+# kubelet writes it for a shutdownGracePeriod of the user.
 LOGIND_DROP_IN = "/etc/systemd/logind.conf.d/99-kubelet.conf"
 # With cgroups of version 1 there is one in each hierarchy, and systemd removes only some of them.
 POD_CGROUPS = tuple(f"/sys/fs/cgroup/{hierarchy}{name}" for hierarchy in ("", "*/") for name in ("kubepods", "kubepods.slice"))

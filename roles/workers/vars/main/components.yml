@@ -42,22 +42,7 @@ __workers_kubelet_components:
         mode: "0700"
       - path: /var/lib/kubelet
         mode: "0750"
-    files:
-      # The next runs compare it with the inventory. See the module preflight.
-      - path: /etc/kubernetes/cluster.json
-        content: "{{ cluster_topology.fixed_settings | to_nice_json(indent=2) }}"
-        mode: "0600"
-        restart: false
-      - path: /etc/systemd/system/system.slice.d/00-kubernetes.conf
-        template: "{{ workers_system_slice_template }}"
-        restart: false
-      - path: /etc/kubernetes/kubelet/config.yaml
-        content: "{{ __workers_kubelet_settings | to_nice_yaml(indent=2) }}"
-        mode: "0600"
-      - path: /etc/kubernetes/kubelet/kubeconfig
-        content: "{{ __workers_kubelet_kubeconfig | to_nice_yaml(indent=2) }}"
-        mode: "0600"
-      - "{{ __container_runtime_crictl_file }}"
+    files: "{{ __workers_kubelet_files + __workers_shutdown_files }}"
     watch:
       - /etc/kubernetes/pki/ca.crt
     ready:
@@ -71,6 +56,23 @@ __workers_kubelet_components:
       key: /etc/kubernetes/kubelet/client.key
       paths: "{{ [workers_network_ready_path] | select | list }}"
       timeout: "{{ workers_ready_timeout }}"
+
+__workers_kubelet_files:
+  # The next runs compare it with the inventory. See the module preflight.
+  - path: /etc/kubernetes/cluster.json
+    content: "{{ cluster_topology.fixed_settings | to_nice_json(indent=2) }}"
+    mode: "0600"
+    restart: false
+  - path: /etc/systemd/system/system.slice.d/00-kubernetes.conf
+    template: "{{ workers_system_slice_template }}"
+    restart: false
+  - path: /etc/kubernetes/kubelet/config.yaml
+    content: "{{ __workers_kubelet_settings | to_nice_yaml(indent=2) }}"
+    mode: "0600"
+  - path: /etc/kubernetes/kubelet/kubeconfig
+    content: "{{ __workers_kubelet_kubeconfig | to_nice_yaml(indent=2) }}"
+    mode: "0600"
+  - "{{ __container_runtime_crictl_file }}"
 
 __workers_proxy_components:
   - name: kube-proxy

@@ -7,3 +7,10 @@ __workers_reservation: >-
 __workers_kubelet_protection: >-
   {{ (__workers_reservation if workers_reserve_resources | bool else {}) | quorate.kubernetes.kubelet_protection(
   graceful_shutdown=workers_graceful_shutdown | bool, config=workers_kubelet_config, flags=workers_kubelet_flags) }}
+
+# Otherwise kubelet would write such a file itself, which no preview shows and no run repairs.
+__workers_shutdown_files: "{{ [__workers_logind_file] if 'shutdownGracePeriod' in __workers_kubelet_protection else [] }}"
+__workers_logind_file:
+  path: /etc/systemd/logind.conf.d/00-kubernetes.conf
+  content: "[Login]\nInhibitDelayMaxSec={{ __workers_kubelet_protection.get('shutdownGracePeriod') }}\n"
+  restart: false
