@@ -75,7 +75,7 @@ class ActionModule(_base.LocalAction):
                 return {"backup": "snapshot", "problem": "", "warnings": warnings}
             needs = _snapshot.needs(_snapshot.values(Path(arguments["snapshot"])))
             files = _saved_keys(arguments, topology)
-        except (_archive.ArchiveError, _client.RemoteError, _local.LocalError, _snapshot.SnapshotError, OSError) as error:
+        except (_archive.ArchiveError, _client.StorageError, _local.LocalError, _snapshot.SnapshotError, OSError) as error:
             raise _base.Refused(f"The backup was not recorded, because it could not be checked. {error}") from error
         search = _keys.find(needs, [_keys.Place(arguments["archive"], lambda: files)], passphrases=[arguments["pki_passphrase"]])
         if lost := [need for need in search.missing if need.provider == _encryption.SECRETBOX and not arguments["own_encryption"]]:
@@ -100,8 +100,8 @@ def _count_volumes(snapshot: Path) -> int:
 def _saved_keys(arguments: Mapping[str, Any], topology: Topology) -> dict[str, bytes]:
     """The files of the archive. Raises an error unless the remote has the same."""
     files = _archive.open_archive(_local.read(arguments["archive"]) or b"", arguments["passphrase"])
-    if topology.get("remote") and (state := _remote_state.state_of(topology, arguments)).newest_keys() != files:
-        raise _client.RemoteError(f"{state.remote.path} has other CAs or keys than {arguments['archive']}. Run backup again.")
+    if topology.get("remote") and (state := _remote_state.build_state(topology, arguments)).read_newest_keys() != files:
+        raise _client.StorageError(f"{state.storage.path} has other CAs or keys than {arguments['archive']}. Run backup again.")
     return files
 
 

@@ -48,7 +48,7 @@ class ActionModule(_host_action.HostAction):
                 path, source = find_snapshot(backups, arguments["snapshot"], scratch=Path(scratch))
                 result.update(snapshot=path.name, source=source)
                 result.update(self._drill(path, source=source, backups=backups, arguments=arguments, task_vars=task_vars))
-        except (DrillError, _snapshot.SnapshotError, _authority.AuthorityError, _client.RemoteError, OSError) as error:
+        except (DrillError, _snapshot.SnapshotError, _authority.AuthorityError, _client.StorageError, OSError) as error:
             which = f" of {result['snapshot']} from {result['source']}" if "snapshot" in result else ""
             return {**result, "failed": True, "msg": f"The drill{which} has failed. {error}"}
         return result
@@ -118,7 +118,7 @@ def find_snapshot(backups: _backups.Backups, name: str, *, scratch: Path) -> tup
         if not (newest := backups.newest_local()):
             raise DrillError(f"There is no snapshot in {backups.snapshot_directory}. Run backup.")
         return newest, str(newest.parent)
-    if not (latest := max(_remote_state.snapshots(backups.remote.names()), default="")):
+    if not (latest := max(_remote_state.select_snapshots(backups.remote.list_files()), default="")):
         raise DrillError(f"There is no snapshot in {backups.remote.path}. Run backup.")
     backups.remote.download(_remote_state.SNAPSHOTS + latest, scratch / latest)
     return scratch / latest, backups.remote.path

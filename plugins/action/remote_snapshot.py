@@ -29,28 +29,39 @@ class ActionModule(_base.LocalAction):
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        remote, path = _client.Remote(arguments["remote"], arguments["settings"]), Path(arguments["path"])
+        storage = _client.BackupStorage(arguments["remote"], arguments["settings"])
+        path = Path(arguments["path"])
         try:
             if arguments["state"] == "sent":
-                plan = self._send(remote, path, keep=arguments["keep"])
+                plan = self._send(storage, path, keep=arguments["keep"])
             else:
-                folder = _snapshot_files.safe_folder(str(path), sources=task_vars.get("ansible_inventory_sources") or [])
-                path, is_new = _backups.fetch_latest(remote, folder, apply=not self._task.check_mode)
-                plan = [f"fetch {path.name} from {remote.path}"] * is_new
-        except (_client.RemoteError, _local.LocalError, OSError) as error:
+                inventory_sources = task_vars.get("ansible_inventory_sources") or []
+                directory = _snapshot_files.safe_folder(str(path), sources=inventory_sources)
+                path, is_new = _backups.fetch_latest(storage, directory, apply=not self._task.check_mode)
+                plan = [f"fetch {path.name} from {storage.path}"] if is_new else []
+        except (_client.StorageError, _local.LocalError, OSError) as error:
             raise _base.Refused(str(error)) from error
         return {"changed": bool(plan), "path": str(path), "plan": plan, "diff": _diff.of_plan(plan)}
 
-    def _send(self, remote: _client.Remote, path: Path, *, keep: int) -> list[str]:
-        names = _remote_state.snapshots(remote.names())
-        new = path.name not in names
-        old = _snapshot_plan.expired({*names, path.name}, keep, new=path.name)
-        if not self._task.check_mode:
-            try:
-                if new:
-                    remote.upload(path, _remote_state.SNAPSHOTS + path.name)
-            except _client.RemoteError as error:
-                raise _client.RemoteError(f"The snapshot {path} is only on the control node. {error} Nothing was deleted there.") from error
-            for name in old:
-                remote.delete(_remote_state.SNAPSHOTS + name)
-        return [*[f"send {path.name} to {remote.path}"] * new, *(f"delete {name} there" for name in old)]
+    def _send(self, storage: _client.BackupStorage, path: Path, *, keep: int) -> list[str]:
+        """Upload a snapshot unless the storage has it, and then delete the expired ones. Return the plan."""
+        stored = _remote_state.select_snapshots(storage.list_files())
+        expired = _snapshot_plan.expired({*stored, path.name}, keep, new=path.name)
+        plan = []
+        if path.name not in stored:
+            plan.append(f"send {path.name} to {storage.path}")
+            if not self._task.check_mode:
+                _upload(storage, path)
+        for name in expired:
+            plan.append(f"delete {name} there")
+            if not self._task.check_mode:
+                storage.delete(_remote_state.SNAPSHOTS + name)
+        return plan
+
+
+def _upload(storage: _client.BackupStorage, path: Path) -> None:
+    try:
+        storage.upload(path, _remote_state.SNAPSHOTS + path.name)
+    except _client.StorageError as error:
+        message = f"The snapshot {path} is only on the control node. {error} Nothing was deleted there."
+        raise _client.StorageError(message) from error

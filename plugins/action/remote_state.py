@@ -13,13 +13,20 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _lock_directory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state, _state, _state_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import (
+    _client,
+    _remote_state,
+    _state,
+    _state_plan,
+)
 
-UNCHECKED = "{pki} differs from {remote}. It was not sent, because this run has not compared it with the masters. Run backup."
+UNCHECKED = (
+    "{pki} differs from {remote}. It was not sent, because this run has not compared it with the masters. Run backup."
+)
 
 
 class ActionModule(_base.LocalAction):
-    """Send the state, if it has changed."""
+    """Send the CAs, keys and records to the backup storage, if they have changed."""
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "passphrase": {"type": "str", "required": True, "no_log": True},
@@ -33,27 +40,35 @@ class ActionModule(_base.LocalAction):
         topology = _cluster_topology.of(task_vars)
         if not arguments["passphrase"]:
             raise _base.Refused(_state.NO_PASSPHRASE)
-        state = _remote_state.state_of(topology, arguments)
+        state = _remote_state.build_state(topology, arguments)
         try:
             return self._send(state, required=arguments["required"], problem=topology["remote"]["problem"])
-        except (_client.RemoteError, _local.LocalError, OSError) as error:
+        except (_client.StorageError, _local.LocalError, OSError) as error:
             raise _base.Refused(str(error)) from error
 
     def _send(self, state: _state.State, *, required: str, problem: str) -> dict[str, Any]:
-        # Without the lock, as in a check of the watcher, another run may be changing the folder.
-        parts = state.changed() if self._task.check_mode or _lock_directory.get_current().read_claim() else []
-        if _state_plan.PKI in parts and not _memory.read().checked:
-            return {"plan": [], "warnings": [UNCHECKED.format(pki=state.pki, remote=state.remote.path)]}
-        plan = [f"send the CAs, keys and records to {state.remote.path}"] if parts else []
+        """Return the result of the task. C(problem) says why the fetch at the start of the run has failed, if so."""
+        # Without the lock, as in a check of the watcher, another run may be changing the directory.
+        may_compare = self._task.check_mode or _lock_directory.get_current().read_claim()
+        changes = state.list_changes() if may_compare else []
+        if not changes:
+            return {"changed": False, "plan": [], "diff": _diff.of_plan([])}
+        has_pki_changed = _state_plan.PKI in changes
+        if has_pki_changed and not _memory.read().checked:
+            return {"plan": [], "warnings": [UNCHECKED.format(pki=state.pki, remote=state.storage.path)]}
         try:
-            # The passphrase was not tried then. With a wrong one, nobody else could open the new archive.
-            if parts and problem:
-                raise _client.RemoteError(problem)
-            if parts and not self._task.check_mode:
+            # After a failed fetch, the passphrase is untested. With a wrong one, nobody could open the new archive.
+            if problem:
+                raise _client.StorageError(problem)
+            if not self._task.check_mode:
                 state.send()
-        except _client.RemoteError as error:
-            message = f"{error} {state.folder} has changes that the backup storage lacks. Keep this directory, and run the playbook from there again."
-            if required == "all" or (required == "pki" and _state_plan.PKI in parts):
+        except _client.StorageError as error:
+            message = (
+                f"{error} {state.directory} has changes that the backup storage lacks. "
+                "Keep this directory, and run the playbook from there again."
+            )
+            if required == "all" or (required == "pki" and has_pki_changed):
                 raise _base.Refused(message) from error
             return {"plan": [], "warnings": [message]}
-        return {"changed": bool(plan), "plan": plan, "diff": _diff.of_plan(plan)}
+        plan = [f"send the CAs, keys and records to {state.storage.path}"]
+        return {"changed": True, "plan": plan, "diff": _diff.of_plan(plan)}

@@ -130,7 +130,7 @@ class ActionModule(_base.LocalAction):
         folder, state_problems = _state_folder.of_state(read.settings, folder=beside)
         # Other problems would follow from these, and their remedies would be wrong.
         found = found or state_problems or _state_folder.link_problems(read.settings) or _group_checks.several_clusters(read.inventory)
-        remote, remote_warnings, found = ({}, [], found) if found else _remote_state.fetch(read, folder=folder)
+        remote, remote_warnings, found = ({}, [], found) if found else _remote_state.fetch(read, directory=folder)
         if found:
             return refusal(found)
         settings = read.settings

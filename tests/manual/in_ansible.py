@@ -104,10 +104,10 @@ def pools(path: str) -> dict[str, Any]:
 def stay_offline() -> None:
     """The settings of the backup storage are checked, but the storage of an example is never contacted."""
     ours("_remote._state").State.fetch = lambda _state: ([], [])
-    remote = ours("_remote._client").Remote
+    remote = ours("_remote._client").BackupStorage
     del remote._run
     if not shutil.which("rclone"):
-        remote.review = lambda _remote: ([], [])
+        remote.validate = lambda _remote: ([], [])
 
 
 def main() -> None:

@@ -36,7 +36,7 @@ class Backups:
     snapshot_directory: str
     archive_directory: str
     pki_directory: str
-    remote: _client.Remote | None
+    remote: _client.BackupStorage | None
     archive_passphrase: str = dataclasses.field(repr=False)
     pki_passphrase: str = dataclasses.field(repr=False)
 
@@ -45,7 +45,7 @@ class Backups:
         topology, sources = _cluster_topology.of(task_vars), task_vars.get("ansible_inventory_sources") or []
         return cls(
             directory=topology["directory"],
-            remote=_client.Remote(topology["remote"]["path"], arguments["remote_settings"]) if topology["remote"] else None,
+            remote=_client.BackupStorage(topology["remote"]["path"], arguments["remote_settings"]) if topology["remote"] else None,
             **{name: _snapshot_files.safe_folder(arguments[name], sources=sources) for name in ("snapshot_directory", "archive_directory")},
             **{name: arguments[name] for name in ("pki_directory", "archive_passphrase", "pki_passphrase")},
         )
@@ -63,7 +63,7 @@ class Backups:
             return newest
         try:
             return fetch_latest(self.remote, self.snapshot_directory, apply=True)[0]
-        except (_client.RemoteError, _local.LocalError, OSError) as error:
+        except (_client.StorageError, _local.LocalError, OSError) as error:
             raise _snapshot.SnapshotError(str(error)) from error
 
     def newest_local(self) -> Path | None:
@@ -75,17 +75,17 @@ class Backups:
 
     def _places(self, snapshot: Path) -> Iterator[_keys.Place]:
         yield from _keys.in_directory(self.pki_directory)
-        folders = [self.archive_directory, str(snapshot.parent), os.path.join(self.directory, _state.REPLACED)]
+        folders = [self.archive_directory, str(snapshot.parent), os.path.join(self.directory, _state.REPLACED_DIRECTORY)]
         yield from _keys.in_archives(folders, passphrase=self.archive_passphrase)
         if self.remote:
             yield from _keys.in_remote(self.remote, passphrase=self.archive_passphrase)
 
 
-def fetch_latest(remote: _client.Remote, folder: str, *, apply: bool) -> tuple[Path, bool]:
+def fetch_latest(remote: _client.BackupStorage, folder: str, *, apply: bool) -> tuple[Path, bool]:
     """The path of the newest snapshot of a remote in a folder, and whether it had to be fetched. It gets this name after it was verified."""
-    names = _remote_state.snapshots(remote.names())
+    names = _remote_state.select_snapshots(remote.list_files())
     if not names:
-        raise _client.RemoteError(f"{remote.path} has no snapshot.")
+        raise _client.StorageError(f"{remote.path} has no snapshot.")
     path = Path(folder, names[-1])
     if path.exists():
         return path, False
@@ -95,7 +95,7 @@ def fetch_latest(remote: _client.Remote, folder: str, *, apply: bool) -> tuple[P
         try:
             remote.download(_remote_state.SNAPSHOTS + path.name, new)
             if problem := _snapshot_files.facts(new)["problem"]:
-                raise _client.RemoteError(f"The latest snapshot in {remote.path} is damaged. Download an older one, and name it. {problem}")
+                raise _client.StorageError(f"The latest snapshot in {remote.path} is damaged. Download an older one, and name it. {problem}")
             _local.set_mode(str(new), _local.FILE_MODE)
             new.replace(path)
         finally:

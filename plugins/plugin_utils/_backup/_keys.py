@@ -19,7 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import 
 
 _FILES = (_authority.ENCRYPTION_KEYS, _authority.FORMER_ENCRYPTION_KEYS)
 _ARCHIVES = "*.pki.vault"
-_ERRORS = (_archive.ArchiveError, _vault.VaultError, _client.RemoteError, _local.LocalError, OSError)
+_ERRORS = (_archive.ArchiveError, _vault.VaultError, _client.StorageError, _local.LocalError, OSError)
 
 Files = Mapping[str, bytes]
 """Files of pki, by their names in it."""
@@ -64,14 +64,14 @@ def in_archives(folders: Iterable[str], *, passphrase: str) -> Iterator[Place]:
         yield Place(str(path), functools.partial(_read_archive, path, passphrase))
 
 
-def in_remote(remote: _client.Remote, *, passphrase: str) -> Iterator[Place]:
+def in_remote(remote: _client.BackupStorage, *, passphrase: str) -> Iterator[Place]:
     """The archives of a remote, the newest first."""
     try:
-        names = remote.names()
-    except _client.RemoteError as error:
+        names = remote.list_files()
+    except _client.StorageError as error:
         yield Place(remote.path, functools.partial(_raise, error))
         return
-    for name in sorted(filter(_state.NAME.fullmatch, names), reverse=True):
+    for name in sorted(filter(_state.ARCHIVE_NAME.fullmatch, names), reverse=True):
         yield Place(f"{name} in {remote.path}", functools.partial(_read_remote, remote, name, passphrase))
 
 
@@ -126,7 +126,7 @@ def _read_archive(path: Path, passphrase: str) -> Files:
     return _archive.open_archive(path.read_bytes(), passphrase)
 
 
-def _read_remote(remote: _client.Remote, name: str, passphrase: str) -> Files:
+def _read_remote(remote: _client.BackupStorage, name: str, passphrase: str) -> Files:
     # An archive that is not encrypted would do no harm here: its keys count only if they decrypt.
     files = _archive.unpacked(_vault.decrypted(remote.read(name), passphrase), below="")
     return {path.removeprefix("pki/"): content for path, content in files.items()}

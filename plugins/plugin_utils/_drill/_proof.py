@@ -103,7 +103,7 @@ def keys_for(
         )
     try:
         files = newest.read()
-    except (_archive.ArchiveError, _authority.AuthorityError, _client.RemoteError, OSError) as error:
+    except (_archive.ArchiveError, _authority.AuthorityError, _client.StorageError, OSError) as error:
         raise DrillError(
             f"The archive {newest.name} cannot be opened: {str(error).rstrip('.')}. Correct pki_archive_passphrase, or run backup."
         ) from None

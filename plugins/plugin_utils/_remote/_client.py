@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: reads and writes the files of a remote with rclone, on the control node."""
+"""Private to quorate.kubernetes: reads and writes the files of the backup storage with rclone, on the control node."""
 
 from __future__ import annotations
 
@@ -17,76 +17,95 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _options, _rclone
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._rclone import RemoteError, Unavailable
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._rclone import StorageError, Unavailable
 
-__all__ = ["Remote", "RemoteError", "Unavailable"]
+__all__ = ["BackupStorage", "StorageError", "Unavailable"]
 
 LIMITS = ("--contimeout=10s", "--timeout=60s", "--retries=2", "--low-level-retries=2")
-"""By default rclone tries a remote that is down for many minutes."""
+"""By default, rclone tries a storage that is down for many minutes."""
 
-NO_FOLDER = 3
-PART = ".part"
+EXIT_DIRECTORY_NOT_FOUND = 3
+PARTIAL_SUFFIX = ".part"
+LOG_TIMESTAMP = re.compile(r"(?m)^\d{4}/\d\d/\d\d [\d:]{8} ")
 
 HINTS = {
-    "didn't find section": "A name before a colon is a remote of your rclone.conf. Otherwise write BUCKET/FOLDER, and set cluster_remote_settings",
-    "knownhosts: key": "Compare the host keys with known_hosts_file. Older versions of rclone need all types there, as ssh-keyscan prints them",
-    "AccessDenied": "The key has to list, read, write and delete there. For the credentials of the machine or its environment, set env_auth",
+    "didn't find section": (
+        "A name before a colon is a remote of your rclone.conf. "
+        "Otherwise write BUCKET/FOLDER, and set cluster_remote_settings"
+    ),
+    "knownhosts: key": (
+        "Compare the host keys with known_hosts_file. "
+        "Older versions of rclone need all types there, as ssh-keyscan prints them"
+    ),
+    "AccessDenied": (
+        "The key has to list, read, write and delete there. "
+        "For the credentials of the machine or its environment, set env_auth"
+    ),
 }
-"""What to do, by a part of the error."""
+"""Advice for the user, by a part of the error message of rclone."""
 
 
 @dataclasses.dataclass(frozen=True)
-class Remote:
-    """A folder that rclone reaches.
+class BackupStorage:
+    """A directory that rclone reaches. The names of files are paths below it.
 
     Attributes:
-        path: the folder. Without settings it is as rclone takes it, such as C(name:bucket/folder) or an absolute path.
-        settings: the options of a backend of rclone, with its C(type).
+        path: The directory. Without settings, it is an absolute path or has the form C(name:bucket/directory).
+        settings: The options of a backend of rclone, with its C(type).
     """
 
     path: str
     settings: Mapping[str, Any] = dataclasses.field(default_factory=dict, repr=False)
 
-    def review(self) -> tuple[list[Problem], list[str]]:
-        """Mistakes in the path and the settings, and warnings. The remote is not contacted."""
-        if found := list(_options.path_problems(self.path, self._texts)):
-            return found, []
+    def validate(self) -> tuple[list[Problem], list[str]]:
+        """Return the mistakes in the path and the settings, and warnings. The storage is not contacted."""
+        settings = _options.normalize(self.settings)
+        problems = list(_options.check_path(self.path, settings))
+        if problems:
+            return problems, []
         _rclone.check_version()
-        backends, given = _rclone.backends() if self.settings else [], [name for name, value in os.environ.items() if value]
-        found = list(_options.problems(self._texts, path=self.path, backends=backends, environment=given))
-        return found, [] if found else list(_options.warnings(self._texts, backends=backends, environment=given))
+        backends = _rclone.list_backends() if self.settings else []
+        environment = [name for name, value in os.environ.items() if value]
+        problems = _options.check_settings(settings, path=self.path, backends=backends, environment=environment)
+        if problems:
+            return problems, []
+        return [], list(_options.find_warnings(settings, backends=backends, environment=environment))
 
-    def names(self) -> list[str]:
-        """The paths of all files, sorted."""
+    def list_files(self) -> list[str]:
+        """Return the names of all files, sorted."""
         if not (self.settings or ":" in self.path or os.path.isabs(self.path)):
-            raise RemoteError(f"Without cluster_remote_settings, {self.path} has to be an absolute path, or NAME:PATH of your rclone.conf.")
-        return sorted(
-            self._run("lsf", "--recursive", "--max-depth=2", "--files-only", self._at("")).decode("utf-8", "replace").splitlines()
-        )
+            raise StorageError(
+                f"Without cluster_remote_settings, {self.path} has to be an absolute path, "
+                "or NAME:PATH of your rclone.conf."
+            )
+        listing = self._run("lsf", "--recursive", "--max-depth=2", "--files-only", self._locate(""))
+        return sorted(listing.decode("utf-8", "replace").splitlines())
 
     def read(self, name: str) -> bytes:
-        return self._run("cat", self._at(name))
+        return self._run("cat", self._locate(name))
 
-    def read_folder(self, folder: str) -> dict[str, bytes]:
-        """The content of all files of a folder, by path. One call of rclone is faster than one for each file."""
+    def read_directory(self, directory: str) -> dict[str, bytes]:
+        """Return the content of all files of a directory, by name. This is faster than reading them one by one."""
         with tempfile.TemporaryDirectory() as copy:
-            self._run("copy", "--max-depth=1", f"--exclude=*{PART}", self._at(folder), copy)
-            return {f"{folder}/{path.name}": path.read_bytes() for path in Path(copy).iterdir()}
+            self._run("copy", "--max-depth=1", f"--exclude=*{PARTIAL_SUFFIX}", self._locate(directory), copy)
+            return {f"{directory}/{path.name}": path.read_bytes() for path in Path(copy).iterdir()}
 
     def download(self, name: str, path: Path) -> None:
-        self._run("copyto", "--ignore-times", self._at(name), str(path))
+        self._run("copyto", "--ignore-times", self._locate(name), str(path))
 
     def upload(self, path: Path, name: str) -> None:
         """Store a file. It gets its name after it was read back, so a file with a final name is whole."""
-        part = self._at(name + PART)
+        partial = self._locate(name + PARTIAL_SUFFIX)
         try:
-            self._run("copyto", "--ignore-times", str(path), part)
-            if self._run("hashsum", "sha256", "--download", part).split()[:1] != [_files.sha256_of(str(path)).encode()]:
-                raise RemoteError(f"{self.path} has returned other bytes for {name} than it was sent.")
-            self._run("moveto", part, self._at(name))
-        except RemoteError:
-            with contextlib.suppress(RemoteError):
-                self._run("deletefile", part)
+            self._run("copyto", "--ignore-times", str(path), partial)
+            output = self._run("hashsum", "sha256", "--download", partial).split()
+            expected = _files.sha256_of(str(path)).encode()
+            if not output or output[0] != expected:
+                raise StorageError(f"{self.path} has returned other bytes for {name} than it was sent.")
+            self._run("moveto", partial, self._locate(name))
+        except StorageError:
+            with contextlib.suppress(StorageError):
+                self._run("deletefile", partial)
             raise
 
     def write(self, name: str, content: bytes) -> None:
@@ -96,30 +115,30 @@ class Remote:
             self.upload(Path(file.name), name)
 
     def delete(self, name: str) -> None:
-        self._run("deletefile", self._at(name))
+        self._run("deletefile", self._locate(name))
 
-    def _at(self, name: str) -> str:
-        return os.path.join(f"quorate:{self.path}" if self.settings else self.path, name)
+    def _locate(self, name: str) -> str:
+        """Return the path of a file for rclone. Settings define a remote with the name C(quorate)."""
+        root = f"quorate:{self.path}" if self.settings else self.path
+        return os.path.join(root, name)
 
-    @property
-    def _texts(self) -> dict[str, str]:
-        return _options.as_text(self.settings)
+    def _run(self, command: str, *arguments: str) -> bytes:
+        environment = _rclone.build_environment(self.path, _options.normalize(self.settings))
+        result = _rclone.run([command, "--quiet", "--ask-password=false", *LIMITS, *arguments], environment=environment)
+        if result.returncode == EXIT_DIRECTORY_NOT_FOUND and command == "lsf":
+            raise Unavailable(
+                f"The bucket or directory {self.path} does not exist. Create or mount it, or correct cluster_remote."
+            )
+        if result.returncode:
+            cause = self._describe_failure(result.stderr.decode("utf-8", "replace"))
+            raise Unavailable(f"'rclone {command}' has failed for {self.path}: {cause}.")
+        return result.stdout
 
-    def _run(self, verb: str, *words: str) -> bytes:
-        done = _rclone.run(
-            [verb, "--quiet", "--ask-password=false", *LIMITS, *words], variables=_rclone.environment(self.path, self._texts)
-        )
-        if done.returncode == NO_FOLDER and verb == "lsf":
-            raise Unavailable(f"The bucket or directory {self.path} does not exist. Create or mount it, or correct cluster_remote.")
-        if done.returncode:
-            raise Unavailable(f"'rclone {verb}' has failed for {self.path}: {self._cause(done.stderr.decode('utf-8', 'replace'))}.")
-        return done.stdout
-
-    def _cause(self, errors: str) -> str:
-        # The last entry of its log, which may have several lines.
-        cause = re.split(r"(?m)^\d{4}/\d\d/\d\d [\d:]{8} ", errors)[-1]
-        hints = [hint for part, hint in HINTS.items() if part in cause]
-        for name, value in self._texts.items():
-            if _options.SECRET.search(name) and value:
+    def _describe_failure(self, log: str) -> str:
+        """Return the last entry of the log of rclone as one line, with hints and without secrets."""
+        cause = LOG_TIMESTAMP.split(log)[-1]
+        hints = [hint for symptom, hint in HINTS.items() if symptom in cause]
+        for name, value in _options.normalize(self.settings).items():
+            if _options.SECRET_OPTION.search(name) and value:
                 cause = cause.replace(value, "(secret)")
         return ". ".join([one_line(cause).rstrip("."), *hints])

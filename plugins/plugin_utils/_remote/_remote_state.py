@@ -1,85 +1,115 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: fetches the state of a cluster from cluster_remote, before the inventory is read with it."""
+"""Private to quorate.kubernetes: fetches pki and the records from the backup storage, before a run reads them."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Remote, Topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _authority_check, _reader
 
 SNAPSHOTS = "snapshots/"
-GOES_ON = "{error} The run goes on with the CAs and records in {folder}."
-UNUSED = "cluster_remote_settings has no effect without cluster_remote, such as BUCKET/production. This run sends no keys and no backups."
+UNUSED = (
+    "cluster_remote_settings has no effect without cluster_remote, such as BUCKET/production. "
+    "This run sends no keys and no backups."
+)
 
 
-def snapshots(names: list[str]) -> list[str]:
-    """The names of the snapshots among the files of a remote, the oldest first."""
-    return [name for path in names if path.startswith(SNAPSHOTS) and _snapshot_plan.NAME.fullmatch(name := path.removeprefix(SNAPSHOTS))]
+class FetchResult(NamedTuple):
+    """The field C(remote) of the topology, with the warnings and the problems of the fetch."""
+
+    remote: Remote
+    warnings: list[str]
+    problems: list[Problem]
 
 
-def state_of(topology: Topology, arguments: Mapping[str, Any]) -> _state.State:
-    """The state for a task with the options C(passphrase), C(pki_directory), C(pki_passphrase) and C(settings)."""
-    known: Remote = plain(topology["remote"])
+def select_snapshots(paths: list[str]) -> list[str]:
+    """Return the names of the snapshots among the sorted files of the backup storage, the oldest first."""
+    names = [path.removeprefix(SNAPSHOTS) for path in paths if path.startswith(SNAPSHOTS)]
+    return [name for name in names if _snapshot_plan.NAME.fullmatch(name)]
+
+
+def build_state(topology: Topology, arguments: Mapping[str, Any]) -> _state.State:
+    """Return the state for a task with the options passphrase, pki_directory, pki_passphrase and settings."""
+    remote: Remote = plain(topology["remote"])
     return _state.State(
-        Path(topology["directory"]),
-        Path(arguments["pki_directory"]).absolute(),
-        _client.Remote(known["path"], arguments["settings"]),
-        arguments["passphrase"],
-        known["owner"],
+        directory=Path(topology["directory"]),
+        pki=Path(arguments["pki_directory"]).absolute(),
+        storage=_client.BackupStorage(remote["path"], arguments["settings"]),
+        passphrase=arguments["passphrase"],
+        owner=remote["owner"],
         pki_passphrase=arguments["pki_passphrase"],
     )
 
 
-def fetch(read: _reader.Read, *, folder: str) -> tuple[Remote, list[str], list[Problem]]:
-    """Returns the field C(remote) of the topology, warnings and problems. Does nothing without a remote, or with invalid variables."""
-    inventory, path = read.inventory, read.inventory.setting("cluster_remote")
+def fetch(read: _reader.Read, *, directory: str) -> FetchResult:
+    """Update the directory of a cluster. Do nothing without a backup storage, or with invalid variables."""
+    inventory = read.inventory
+    path = inventory.setting("cluster_remote")
+    if read.problems:
+        return FetchResult({}, warnings=[], problems=[])
+    if not path:
+        warnings = [UNUSED] if inventory.setting("cluster_remote_settings") else []
+        return FetchResult({}, warnings, problems=[])
     masters = sorted(inventory.groups.get("masters", ()))
-    store = _authority_check.store_of(read.settings, folder=folder) if path and masters and not read.problems else None
+    store = _authority_check.store_of(read.settings, folder=directory) if masters else None
     if store is None:
-        return {}, [UNUSED] if not path and not read.problems and inventory.setting("cluster_remote_settings") else [], []
-    passphrase = inventory.of(masters[0], "pki_archive_passphrase", inventory.of(masters[0], "pki_passphrase", ""))
-    remote = _client.Remote(path, inventory.setting("cluster_remote_settings"))
-    # A master that leaves still shows whose remote this is. What the run sends names only those that stay.
-    owner, next_owner = (
-        {"name": inventory.setting("cluster_name"), "masters": [inventory.connection(name) for name in names]}
-        for names in (masters, inventory.masters or masters)
-    )
+        return FetchResult({}, warnings=[], problems=[])
+
+    pki_passphrase = inventory.of(masters[0], "pki_passphrase", "")
     state = _state.State(
-        Path(folder),
-        Path(store.directory),
-        remote,
-        passphrase,
-        owner,
+        directory=Path(directory),
+        pki=Path(store.directory),
+        storage=_client.BackupStorage(path, inventory.setting("cluster_remote_settings")),
+        passphrase=inventory.of(masters[0], "pki_archive_passphrase", pki_passphrase),
+        owner=_describe_owner(inventory, masters),
         take_over=inventory.setting("cluster_remote_take_over"),
-        pki_passphrase=inventory.of(masters[0], "pki_passphrase", ""),
+        pki_passphrase=pki_passphrase,
         older_keys=inventory.of(masters[0], "restore_older_keys", default=False),
     )
-    found: Remote = {"path": path, "owner": next_owner, "snapshot": "", "problem": "", "has_newer_keys": False}
+    # A master that leaves still shows whose storage this is. What the run sends names only those that stay.
+    next_owner = _describe_owner(inventory, inventory.masters or masters)
+    remote: Remote = {"path": path, "owner": next_owner, "snapshot": "", "problem": "", "has_newer_keys": False}
     try:
-        if not passphrase:
-            raise _client.RemoteError(_state.NO_PASSPHRASE)
-        try:
-            problems, of_settings = remote.review()
-            if problems:
-                return {}, [], problems
-            names, warnings = state.fetch()
-        except _client.Unavailable as error:
-            # A cluster has to be repaired also while its remote is down. Its hosts show whether the CAs are outdated.
-            if not state.is_known():
-                raise
-            return {**found, "problem": str(error), "has_newer_keys": state.is_older()}, [GOES_ON.format(error=error, folder=folder)], []
-    except (_archive.ArchiveError, _client.RemoteError, _local.LocalError, OSError) as error:
+        return _validate_and_fetch(state, remote, directory=directory)
+    except (_archive.ArchiveError, _client.StorageError, _local.LocalError, OSError) as error:
         remedy = "Correct this and run again, or leave the backup storage out of one run with -e cluster_remote=none"
-        return {}, [], [Problem(place="cluster_remote", what=str(error).rstrip("."), remedy=remedy)]
-    return {**found, "snapshot": max(snapshots(names), default=""), "has_newer_keys": state.is_older()}, [*of_settings, *warnings], []
+        problem = Problem(place="cluster_remote", what=str(error).rstrip("."), remedy=remedy)
+        return FetchResult({}, warnings=[], problems=[problem])
+
+
+def _validate_and_fetch(state: _state.State, remote: Remote, *, directory: str) -> FetchResult:
+    """Contact the backup storage, and complete C(remote) with what it has."""
+    if not state.passphrase:
+        raise _client.StorageError(_state.NO_PASSPHRASE)
+    try:
+        problems, settings_warnings = state.storage.validate()
+        if problems:
+            return FetchResult({}, warnings=[], problems=problems)
+        names, fetch_warnings = state.fetch()
+    except _client.Unavailable as error:
+        if not state.is_known():
+            raise
+        # A cluster has to be repaired also while its storage is down. Its hosts show whether the CAs are outdated.
+        remote["problem"] = str(error)
+        warnings = [f"{error} The run goes on with the CAs and records in {directory}."]
+    else:
+        remote["snapshot"] = max(select_snapshots(names), default="")
+        warnings = settings_warnings + fetch_warnings
+    remote["has_newer_keys"] = state.is_older()
+    return FetchResult(remote, warnings, problems=[])
+
+
+def _describe_owner(inventory: Inventory, masters: Iterable[str]) -> dict[str, Any]:
+    return {"name": inventory.setting("cluster_name"), "masters": [inventory.connection(name) for name in masters]}

@@ -1,10 +1,11 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: decides which archive of a remote has the current CAs and keys, and whether a control node takes them.
+"""Private to quorate.kubernetes: decides which archive has the current keys, and whether a control node takes them.
 
-Both sides are compared with their base: what the remote had when this folder last saw it. Neither a name nor the base proves which keys are newer,
-because archives can be copied, and Git can put any pki beside a base. So the generations of the keys are compared too.
+The directory and the backup storage are both compared with their base: what the storage had when this directory last
+saw it. Neither a name nor the base proves which keys are newer, because archives can be copied, and Git can put any pki
+beside a base. So the generations of the keys are compared too.
 """
 
 from __future__ import annotations
@@ -19,19 +20,20 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import
 
 PKI = "pki"
 PARTS = (PKI, *_revision.SUBJECTS)
+"""The parts of the state, which are compared separately: the directory pki, and each record."""
 
 Files = Mapping[str, bytes]
-"""The content of files, by their path below the folder of the cluster."""
+"""The content of files, by their path below the directory of the cluster."""
 
 
 @dataclasses.dataclass(frozen=True)
 class Seal:
-    """What an archive says about itself. Earlier versions write none, and ignore it.
+    """The metadata in an archive. Earlier versions write none, and ignore it. The names of the fields are stored.
 
     Attributes:
-        name: under which it was written. Empty without a seal.
-        returns: how often the cluster has returned to older keys on purpose.
-        seen: the IDs of all generations of CAs and keys that the remote had before.
+        name: The name under which the archive was written. Empty if it has no seal.
+        returns: How often the cluster has returned to older keys on purpose.
+        seen: The IDs of all generations of CAs and keys that the storage had before.
     """
 
     name: str = ""
@@ -41,7 +43,10 @@ class Seal:
 
 @dataclasses.dataclass(frozen=True)
 class Archive:
-    """An archive of a remote. C(checksum) is that of the encrypted file, which has a random salt: only a copy has the same."""
+    """A decrypted archive of the backup storage.
+
+    C(checksum) is that of the encrypted file. This has a random salt, so only a copy has the same checksum.
+    """
 
     name: str = ""
     checksum: str = ""
@@ -51,14 +56,14 @@ class Archive:
 
 @dataclasses.dataclass(frozen=True)
 class History:
-    """What the archives of a remote amount to.
+    """A summary of all archives of the backup storage.
 
     Attributes:
-        latest: the one that was written last. It has the records.
-        current: the one with the current CAs and keys. It differs from C(latest) if that has older keys and no seal. Only masters can tell
-            whether it comes from a restore that has finished, or from one that has failed.
-        returns: as in a seal.
-        seen: as in a seal, with those of the latest archive.
+        latest: The archive that was written last. It has the records.
+        current: The archive with the current CAs and keys. It differs from C(latest) if that has older keys and no
+            seal. Only masters can tell whether those come from a restore that has finished, or one that has failed.
+        returns: How often the cluster has returned to older keys on purpose.
+        seen: The IDs of all generations of CAs and keys in any archive.
     """
 
     latest: Archive = Archive()
@@ -73,82 +78,108 @@ class History:
 
 @dataclasses.dataclass(frozen=True)
 class Comparison:
-    """The CAs and keys of a folder, against the current ones of the remote.
+    """How the local CAs and keys relate to the current ones of the backup storage. Both fields can be true.
 
     Attributes:
-        is_behind: the folder lacks something, or has it in an older state.
-        is_ahead: the remote has something in an older state, or has never seen it.
+        is_behind: The directory lacks something, or has it in an older state.
+        is_ahead: The storage has something in an older state, or has never seen it.
     """
 
     is_behind: bool = False
     is_ahead: bool = False
 
 
-def part(files: Files, name: str) -> dict[str, bytes]:
-    return {path: content for path, content in files.items() if path.partition("/")[0] == name}
+def select_part(files: Files, part: str) -> dict[str, bytes]:
+    """Return the files that belong to one of PARTS."""
+    return {path: content for path, content in files.items() if path.partition("/")[0] == part}
 
 
-def pki_of(files: Files) -> dict[str, bytes]:
-    """The files of pki, by their names in it."""
-    return {path.partition("/")[2]: content for path, content in part(files, PKI).items()}
+def extract_pki(files: Files) -> dict[str, bytes]:
+    """Return the files of pki, by their paths below it."""
+    return {path.partition("/")[2]: content for path, content in select_part(files, PKI).items()}
 
 
-def digests(files: Files) -> dict[str, str]:
-    """A digest of each part that exists."""
-    parts = {name: sorted(part(files, name).items()) for name in PARTS}
-    return {name: hashlib.sha256(repr(found).encode()).hexdigest() for name, found in parts.items() if found}
+def hash_parts(files: Files) -> dict[str, str]:
+    """Return a digest of each part that exists. The base stores these digests, so their format must not change."""
+    digests = {}
+    for part in PARTS:
+        contents = sorted(select_part(files, part).items())
+        if contents:
+            digests[part] = hashlib.sha256(repr(contents).encode()).hexdigest()
+    return digests
 
 
-def history(archives: Iterable[Archive], passphrase: str) -> History:
-    """C(passphrase) is pki_passphrase. One archive with a seal stands for all before it."""
-    found, current = History(), _generations.of({}, passphrase)
-    for archive in _as_written(archives):
-        own = _generations.of(pki_of(archive.files), passphrase)
-        seen = found.seen.union(own.known, archive.seal.seen)
-        if not archive.seal.name and _generations.behind(own, current, seen=found.seen):
-            found = dataclasses.replace(found, latest=archive, seen=seen)
+def hash_pki(files: Files) -> str | None:
+    """Return the digest of pki, or None if it has no files."""
+    return hash_parts(files).get(PKI)
+
+
+def build_history(archives: Iterable[Archive], pki_passphrase: str) -> History:
+    """Go through the archives from the oldest to the newest. One with a seal stands for all before it."""
+    history = History()
+    current_keys = _generations.of({}, pki_passphrase)
+    for archive in _sort_originals(archives):
+        keys = _generations.of(extract_pki(archive.files), pki_passphrase)
+        seen = history.seen.union(keys.known, archive.seal.seen)
+        if not archive.seal.name and _generations.behind(keys, current_keys, seen=history.seen):
+            history = dataclasses.replace(history, latest=archive, seen=seen)
         else:
-            found, current = History(archive, archive, max(found.returns, archive.seal.returns), seen), own
-    return found
+            returns = max(history.returns, archive.seal.returns)
+            history = History(latest=archive, current=archive, returns=returns, seen=seen)
+            current_keys = keys
+    return history
 
 
-def _as_written(archives: Iterable[Archive]) -> list[Archive]:
-    """In the order in which they were written, without copies."""
-    first: dict[str, Archive] = {}
-    for archive in sorted(archives, key=lambda one: (one.name != one.seal.name, one.name)):
-        first.setdefault(archive.seal.name or archive.checksum, archive)
-    return sorted(first.values(), key=lambda one: one.seal.name or one.name)
+def _sort_originals(archives: Iterable[Archive]) -> list[Archive]:
+    """Return the archives in the order in which they were written, without copies."""
+    originals_first = sorted(archives, key=lambda archive: (archive.name != archive.seal.name, archive.name))
+    originals: dict[str, Archive] = {}
+    for archive in originals_first:
+        originals.setdefault(archive.seal.name or archive.checksum, archive)
+    return sorted(originals.values(), key=lambda archive: archive.seal.name or archive.name)
 
 
-def compare(ours: Files, theirs: History, passphrase: str) -> Comparison:
-    own, other = (_generations.of(pki_of(files), passphrase) for files in (ours, theirs.current.files))
-    has_news = any(one.newest not in theirs.seen for name, one in own.generations.items() if name in other.generations)
-    return Comparison(bool(_generations.behind(own, other, seen=theirs.seen)), has_news or bool(_generations.behind(other, own)))
+def compare(local_files: Files, history: History, pki_passphrase: str) -> Comparison:
+    """Compare the generations of the local CAs and keys with those of the backup storage."""
+    local = _generations.of(extract_pki(local_files), pki_passphrase)
+    stored = _generations.of(extract_pki(history.current.files), pki_passphrase)
+    shared_names = local.generations.keys() & stored.generations.keys()
+    has_unseen_keys = any(local.generations[name].newest not in history.seen for name in shared_names)
+    return Comparison(
+        is_behind=bool(_generations.behind(local, stored, seen=history.seen)),
+        is_ahead=has_unseen_keys or bool(_generations.behind(stored, local)),
+    )
 
 
-def keys(
-    *, local: str | None, base: str | None, remote: str | None, found: Comparison, wants_older: bool, has_returned: bool
+def decide_keys(
+    *,
+    local: str | None,
+    base: str | None,
+    stored: str | None,
+    comparison: Comparison,
+    wants_older: bool,
+    has_returned: bool,
 ) -> Literal["keep", "take", "conflict"]:
-    """What happens to the pki of a folder.
+    """Decide whether the control node keeps its pki, or takes that of the backup storage.
 
     Args:
-        local: its digest. None stands for a missing one.
-        base: the digest of the base.
-        remote: that of the current keys of the remote.
-        found: how their generations compare.
-        wants_older: whether the folder has older keys on purpose.
-        has_returned: whether the cluster has returned to older keys on purpose since the base.
+        local: The digest of the local pki. None stands for a missing one.
+        base: The digest of pki in the base.
+        stored: The digest of the current pki in the backup storage.
+        comparison: How the generations of their keys compare.
+        wants_older: Whether the directory has older keys on purpose.
+        has_returned: Whether the cluster has returned to older keys on purpose since the base.
     """
-    if remote in (None, local):
+    if stored is None or stored == local:
         return "keep"
     if local is None:
         return "take"
-    if found.is_behind and wants_older:
+    if comparison.is_behind and wants_older:
         return "keep"
     if local == base and has_returned:
         return "take"
-    if found.is_behind:
-        return "conflict" if found.is_ahead else "take"
+    if comparison.is_behind:
+        return "conflict" if comparison.is_ahead else "take"
     if local == base:
-        return "keep" if found.is_ahead else "take"
-    return "keep" if remote == base else "conflict"
+        return "keep" if comparison.is_ahead else "take"
+    return "keep" if stored == base else "conflict"

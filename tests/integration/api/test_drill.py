@@ -102,7 +102,7 @@ def test_local_backup_passes_only_with_its_archive(backup: Backup) -> None:
 
 def test_with_a_remote_only_its_files_count(backup: Backup, tmp_path: Path) -> None:
     (remote := tmp_path / "remote").mkdir()
-    _state.State(backup.folder, backup.folder / "pki", _client.Remote(str(remote)), PASSPHRASE, {"name": "a", "masters": ["m1"]}).send()
+    _state.State(backup.folder, backup.folder / "pki", _client.BackupStorage(str(remote)), PASSPHRASE, {"name": "a", "masters": ["m1"]}).send()
     (remote / "snapshots").mkdir()
     whole = (backup.folder / f"snapshots/{NAME}.db").read_bytes()
     (remote / f"snapshots/{NAME}.db").write_bytes(whole[:-1] + bytes([whole[-1] ^ 1]))

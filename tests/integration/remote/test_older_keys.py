@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _vault
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import RemoteError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import StorageError
 from tests import keys
 
 PASSPHRASE = "only a test of passphrases"
@@ -36,7 +36,7 @@ def store(tmp_path):
 def control_node(store, name, files=None):
     (folder := store.with_name(name)).mkdir()
     keys.write(folder / "pki", files or {})
-    return _state.State(folder, folder / "pki", _client.Remote(str(store)), PASSPHRASE, OWNER)
+    return _state.State(folder, folder / "pki", _client.BackupStorage(str(store)), PASSPHRASE, OWNER)
 
 
 def send(state, files):
@@ -48,7 +48,7 @@ def send_without_seal(store, *copies):
     """As the versions before the seal have done."""
     for files in copies:
         name = f"state/{len(list(store.rglob('*.vault'))) + 1:06}-20260101T000000Z-aa.vault"
-        content = {**{f"pki/{path}": one for path, one in files.items()}, _state.OWNER: json.dumps(OWNER).encode()}
+        content = {**{f"pki/{path}": one for path, one in files.items()}, _state.OWNER_FILE: json.dumps(OWNER).encode()}
         (store / name).write_bytes(_vault.encrypted(_archive.packed(content, below=""), PASSPHRASE))
 
 
@@ -61,7 +61,7 @@ def pki(state):
 
 
 def replaced(state):
-    return [_archive.open_archive(path.read_bytes(), PASSPHRASE) for path in (state.folder / _state.REPLACED).glob("*.vault")]
+    return [_archive.open_archive(path.read_bytes(), PASSPHRASE) for path in (state.directory / _state.REPLACED_DIRECTORY).glob("*.vault")]
 
 
 @pytest.fixture
@@ -75,16 +75,16 @@ def anna(store):
 @pytest.mark.parametrize("fault", ["checkout of Git", "deleted file"])
 def test_worse_pki_beside_a_current_base_is_not_sent_but_replaced_and_kept(store, anna, fault):
     worse = old() if fault == "checkout of Git" else keys.without(new(), "etcd/ca.key")
-    with pytest.raises(RemoteError, match="is older"):
+    with pytest.raises(StorageError, match="is older"):
         send(anna, worse)
     assert "was replaced" in fetch(anna)
-    assert (pki(anna), replaced(anna), anna.changed(), len(list(store.rglob("*.vault")))) == (new(), [worse], [], 2)
-    assert (anna.folder / _state.REPLACED).stat().st_mode & 0o777 == 0o700
+    assert (pki(anna), replaced(anna), anna.list_changes(), len(list(store.rglob("*.vault")))) == (new(), [worse], [], 2)
+    assert (anna.directory / _state.REPLACED_DIRECTORY).stat().st_mode & 0o777 == 0o700
 
 
 def test_older_pki_with_a_rotation_of_its_own_is_refused(anna):
     keys.write(anna.pki, mixed := keys.rotated(old(), "etcd"))
-    with pytest.raises(RemoteError, match="Move"):
+    with pytest.raises(StorageError, match="Move"):
         fetch(anna)
     assert pki(anna) == mixed
 
@@ -100,10 +100,10 @@ def test_copy_of_an_old_archive_replaces_nothing_and_is_covered_by_the_next_one(
     fetch(anna)
     shutil.copy(min(store.rglob("*.vault")), store / COPY)
     for state in (anna, bert := control_node(store, "bert")):
-        assert (COPY in fetch(state), pki(state), state.changed()) == (True, new(), ["pki"])
+        assert (COPY in fetch(state), pki(state), state.list_changes()) == (True, new(), ["pki"])
     assert anna.send().startswith("state/000010")
     (store / COPY).unlink()
-    assert (fetch(bert), pki(bert), bert.changed()) == ("", new(), [])
+    assert (fetch(bert), pki(bert), bert.list_changes()) == ("", new(), [])
 
 
 def test_restore_returns_to_older_keys_on_purpose_and_colleagues_follow(store, anna):
@@ -111,7 +111,7 @@ def test_restore_returns_to_older_keys_on_purpose_and_colleagues_follow(store, a
     keys.write(anna.pki, old())
     assert "kept for a restore" in fetch(anna, older_keys=True)
     # The restore is interrupted.
-    assert ("kept for a restore" in fetch(anna), pki(anna), anna.newest_keys()) == (True, old(), new())
+    assert ("kept for a restore" in fetch(anna), pki(anna), anna.read_newest_keys()) == (True, old(), new())
     anna.send()
     assert (fetch(anna), anna.is_older()) == ("", False)
     assert "on purpose" in fetch(bert)
@@ -128,8 +128,8 @@ def test_older_keys_without_a_seal_replace_nothing_until_a_backup_decides(store,
     send_without_seal(store, old())
     for state, files in ((anna, new()), (bert := control_node(store, "bert", old()), old())):
         fetch(state)
-        assert (pki(state), state.changed()) == (files, ["pki"])
-    with pytest.raises(RemoteError, match="restore_older_keys"):
+        assert (pki(state), state.list_changes()) == (files, ["pki"])
+    with pytest.raises(StorageError, match="restore_older_keys"):
         fetch(carl := control_node(store, "carl"))
     fetch(dora := control_node(store, "dora"), older_keys=True)
     assert (pki(carl), pki(dora)) == ({}, old())
@@ -146,7 +146,7 @@ def test_run_that_has_raced_with_a_rotation_does_not_undo_it(store, anna):
         bert.send()
     (store / "aside").rename(rotation)
     fetch(anna)
-    assert (pki(anna), anna.changed()) == (new(), ["pki"])
+    assert (pki(anna), anna.list_changes()) == (new(), ["pki"])
 
 
 @pytest.mark.parametrize("files", [old, dict])
@@ -169,5 +169,5 @@ def test_interrupted_replacement_is_finished(store, anna, files, monkeypatch):
 
 def test_copy_with_the_last_number_is_an_error_and_hides_no_later_archive(store, anna):
     shutil.copy(min(store.rglob("*.vault")), store / COPY.replace("000009", "999999"))
-    with pytest.raises(RemoteError, match="No number follows"):
+    with pytest.raises(StorageError, match="No number follows"):
         anna.send()

@@ -12,7 +12,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _options, _rclone, _remote_state
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import Remote, RemoteError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import BackupStorage, StorageError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _reader, _value_checks
 from tests.cluster.ssh import free_port, is_listening
 from tests.cluster.wait import wait_until
@@ -42,9 +42,9 @@ def rclone(*words):
 
 
 def assert_works(remote):
-    assert remote.review() == ([], [])
+    assert remote.validate() == ([], [])
     remote.write("state/one", b"content")
-    assert (remote.names(), remote.read("state/one")) == (["state/one"], b"content")
+    assert (remote.list_files(), remote.read("state/one")) == (["state/one"], b"content")
     remote.delete("state/one")
 
 
@@ -76,7 +76,7 @@ def assert_works(remote):
     ],
 )
 def test_mistake_is_named_before_any_request(path, settings, message):
-    (problem,), _warnings = Remote(path, settings).review()
+    (problem,), _warnings = BackupStorage(path, settings).validate()
     assert re.search(message, f"{problem.what}. {problem.remedy}")
     assert PASSWORD not in repr(problem)
 
@@ -94,7 +94,7 @@ def test_mistake_is_named_before_any_request(path, settings, message):
     ],
 )
 def test_settings_that_work_are_not_refused(path, settings, warning):
-    problems, warnings = Remote(path, settings).review()
+    problems, warnings = BackupStorage(path, settings).validate()
     assert (problems, [warning in one for one in warnings]) == ([], [True] if warning else [])
 
 
@@ -103,7 +103,7 @@ def fetch(folder, **variables):
     defaults = {name: _expressions.known().default(name) for name in _expressions.known().specs}
     settings = _value_checks.Settings(values, values, _expressions.known())
     return _remote_state.fetch(
-        _reader.Read(Inventory({"masters": ["m1"]}, values, {}, defaults), settings, {}, {}, [], []), folder=str(folder)
+        _reader.Read(Inventory({"masters": ["m1"]}, values, {}, defaults), settings, {}, {}, [], []), directory=str(folder)
     )
 
 
@@ -132,8 +132,8 @@ def test_flags_of_the_user_change_nothing(tmp_path, monkeypatch):
     flags = {"PROGRESS": "true", "VERBOSE": "2", "DRY_RUN": "true", "INTERACTIVE": "true", "EXCLUDE": "*", "MIN_AGE": "1d", "HEAD": "1"}
     for name, value in {**flags, "FORMAT": "sp", "LOG_FILE": str(store / "log"), "BASE64": "true", "LOG_LEVEL": "nonsense"}.items():
         monkeypatch.setenv(f"RCLONE_{name}", value)
-    _rclone.backends.cache_clear()
-    assert_works(Remote(str(store)))
+    _rclone.list_backends.cache_clear()
+    assert_works(BackupStorage(str(store)))
 
 
 def test_remotes_of_the_user_are_found(tmp_path, config, monkeypatch):
@@ -142,15 +142,15 @@ def test_remotes_of_the_user_are_found(tmp_path, config, monkeypatch):
     monkeypatch.setenv("RCLONE_CONFIG_VARIABLE_TYPE", "alias")
     monkeypatch.setenv("RCLONE_ALIAS_REMOTE", str(store))
     (store / "one").touch()
-    assert Remote("variable:").names() == ["one"]
+    assert BackupStorage("variable:").list_files() == ["one"]
     monkeypatch.delenv("RCLONE_ALIAS_REMOTE")
-    assert Remote("file:").names() == Remote("", {"type": "alias", "remote": "file:"}).names() == ["one"]
+    assert BackupStorage("file:").list_files() == BackupStorage("", {"type": "alias", "remote": "file:"}).list_files() == ["one"]
 
 
 @pytest.mark.parametrize("password", ["a", "pass wörd", PASSWORD, "0123456789abcdef0123456789abcdef", "x" * 22])
 def test_password_is_obscured_once(password):
-    assert rclone("reveal", "--", _options.obscured(password)) == password
-    assert _options.obscured(obscured := rclone("obscure", password)) == obscured
+    assert rclone("reveal", "--", _options.obscure(password)) == password
+    assert _options.obscure(obscured := rclone("obscure", password)) == obscured
 
 
 @pytest.fixture(scope="module")
@@ -175,27 +175,27 @@ def sftp(tmp_path_factory):
 
 def test_sftp_takes_a_plain_password_and_writes_no_configuration(sftp, config):
     folder, settings = sftp
-    assert_works(Remote("/", settings))
-    assert Remote("/", {**without(settings, "pass"), "key_pem": (folder / "ed25519").read_text()}).names() == []
+    assert_works(BackupStorage("/", settings))
+    assert BackupStorage("/", {**without(settings, "pass"), "key_pem": (folder / "ed25519").read_text()}).list_files() == []
     assert not config.exists()
     options = {**settings, "pass": rclone("obscure", PASSWORD)}
     config.write_text(text := "[backups]\n" + "".join(f"{name} = {value}\n" for name, value in options.items()))
-    assert_works(Remote("backups:/"))
+    assert_works(BackupStorage("backups:/"))
     assert config.read_text() == text
 
 
 def test_sftp_with_one_known_host_key(sftp, tmp_path):
     folder, settings = sftp
-    remote = Remote("/", {**settings, "known_hosts_file": str(folder / "one")})
-    if "host_key_algorithms" in _options.backend_of(settings, _rclone.backends()).options:
-        assert remote.names() == []
+    remote = BackupStorage("/", {**settings, "known_hosts_file": str(folder / "one")})
+    if "host_key_algorithms" in _options.find_backend(settings, _rclone.list_backends()).options:
+        assert remote.list_files() == []
     else:
-        with pytest.raises(RemoteError, match="need all types there"):
-            remote.names()
+        with pytest.raises(StorageError, match="need all types there"):
+            remote.list_files()
     subprocess.run(["ssh-keygen", "-q", "-N", "", "-t", "ed25519", "-f", tmp_path / "former"], check=True)
     (tmp_path / "outdated").write_text(f"[127.0.0.1]:{settings['port']} {(tmp_path / 'former.pub').read_text()}")
-    with pytest.raises(RemoteError, match="key mismatch"):
-        Remote("/", {**settings, "known_hosts_file": str(tmp_path / "outdated")}).names()
+    with pytest.raises(StorageError, match="key mismatch"):
+        BackupStorage("/", {**settings, "known_hosts_file": str(tmp_path / "outdated")}).list_files()
 
 
 def key_for_one_folder(settings):
@@ -221,11 +221,11 @@ def key_for_one_folder(settings):
 def test_key_that_may_only_use_its_folder(tmp_path, monkeypatch):
     with s3_server(tmp_path) as server:
         key = key_for_one_folder(server)
-        with pytest.raises(RemoteError, match="AccessDenied"):
-            Remote("backups/production", {**server, **key, "no_check_bucket": False}).write("state/one", b"")
+        with pytest.raises(StorageError, match="AccessDenied"):
+            BackupStorage("backups/production", {**server, **key, "no_check_bucket": False}).write("state/one", b"")
         from_vault = {name: f"{value}\n" for name, value in key.items()}
-        assert_works(Remote("backups/production", {**server, **from_vault, "region": None, "force_path_style": None}))
+        assert_works(BackupStorage("backups/production", {**server, **from_vault, "region": None, "force_path_style": None}))
         # The environment gives what the inventory leaves open, and nothing else.
         for name, value in {**key, "endpoint": "http://127.0.0.1:1", "version_at": "2020-01-01"}.items():
             monkeypatch.setenv(f"RCLONE_S3_{name.upper()}", value)
-        assert_works(Remote("backups/production", without(server, *key)))
+        assert_works(BackupStorage("backups/production", without(server, *key)))

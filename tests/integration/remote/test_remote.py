@@ -15,7 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._mod
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _revision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state, _state
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import RemoteError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import StorageError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _reader, _value_checks
 from tests.bench.played.cluster import ROOT, Cluster
 
@@ -34,14 +34,14 @@ def store(tmp_path):
 
 def control_node(store, name, files=(), **changes):
     (folder := store.with_name(name)).mkdir()
-    state = dataclasses.replace(_state.State(folder, folder / "pki", _client.Remote(str(store)), PASSPHRASE, OWNER), **changes)
+    state = dataclasses.replace(_state.State(folder, folder / "pki", _client.BackupStorage(str(store)), PASSPHRASE, OWNER), **changes)
     return edit(state, dict(files))
 
 
 def edit(state, files):
     for name, text in files.items():
-        (state.folder / name).parent.mkdir(parents=True, exist_ok=True)
-        (state.folder / name).write_text(text)
+        (state.directory / name).parent.mkdir(parents=True, exist_ok=True)
+        (state.directory / name).write_text(text)
     return state
 
 
@@ -51,8 +51,8 @@ def fetch(state, *, take_over=False):
 
 
 def content(state):
-    files = _archive.files_of(str(state.folder)).items()
-    return {name: _revision.REVISION_COMMENT.sub("", data.decode()) for name, data in files if not name.startswith(_state.REPLACED)}
+    files = _archive.files_of(str(state.directory)).items()
+    return {name: _revision.REVISION_COMMENT.sub("", data.decode()) for name, data in files if not name.startswith(_state.REPLACED_DIRECTORY)}
 
 
 @pytest.fixture
@@ -67,22 +67,22 @@ def anna(store):
 
 def test_empty_folder_gets_all_and_follows_changes(store, anna):
     bert = control_node(store, "bert")
-    assert (fetch(bert), content(bert), bert.changed()) == ([], content(anna), [])
-    assert [(bert.folder / name).stat().st_mode & 0o777 for name in (KEY, "pki/etcd", "pki/etcd/sign")] == [0o600, 0o700, 0o700]
+    assert (fetch(bert), content(bert), bert.list_changes()) == ([], content(anna), [])
+    assert [(bert.directory / name).stat().st_mode & 0o777 for name in (KEY, "pki/etcd", "pki/etcd/sign")] == [0o600, 0o700, 0o700]
     shutil.rmtree(anna.pki / "etcd/next")
     edit(anna, {KEY: "second key"}).send()
-    _files.write(str(bert.folder), RECORD, NEWER)
-    with pytest.raises(RemoteError, match="Another run has changed"):
+    _files.write(str(bert.directory), RECORD, NEWER)
+    with pytest.raises(StorageError, match="Another run has changed"):
         bert.send()
     fetch(bert)
-    assert (content(bert), bert.changed()) == ({**content(anna), RECORD: NEWER}, [RECORD])
+    assert (content(bert), bert.list_changes()) == ({**content(anna), RECORD: NEWER}, [RECORD])
     assert not (bert.pki / "etcd/next").exists()
     assert [path.read_bytes()[:15] for path in store.rglob("*.*")] == [b"$ANSIBLE_VAULT;"] * 2
 
 
 def test_stale_checkout_undoes_no_record_and_keeps_its_pins(store, anna):
-    bert = control_node(store, "bert", {RECORD: (anna.folder / RECORD).read_text(), PINS: f"{PIN}b\n"})
-    _files.write(str(anna.folder), RECORD, NEWER)
+    bert = control_node(store, "bert", {RECORD: (anna.directory / RECORD).read_text(), PINS: f"{PIN}b\n"})
+    _files.write(str(anna.directory), RECORD, NEWER)
     anna.send()
     assert fetch(bert) == []
     assert content(bert) == {**content(anna), PINS: f"{PIN}a\n{PIN}b\n"}
@@ -91,7 +91,7 @@ def test_stale_checkout_undoes_no_record_and_keeps_its_pins(store, anna):
 def test_runs_side_by_side_both_send_their_pins(store, anna):
     fetch(bert := control_node(store, "bert"))
     for state in (anna, bert):
-        _files.write(str(state.folder), PINS, f"{PIN}a\n{PIN}{state.folder.name}\n")
+        _files.write(str(state.directory), PINS, f"{PIN}a\n{PIN}{state.directory.name}\n")
         state.send()
     fetch(anna)
     assert content(anna)[PINS] == f"{PIN}a\n{PIN}anna\n{PIN}bert\n"
@@ -105,13 +105,13 @@ def test_runs_side_by_side_both_send_their_pins(store, anna):
         ({}, {"passphrase": "another long passphrase"}, "passphrase is wrong"),
         ({}, {"owner": {**OWNER, "masters": ["192.0.2.9"]}}, "belongs to the cluster"),
         ({}, {"owner": {**OWNER, "name": "staging"}}, "belongs to the cluster"),
-        ({}, {"remote": _client.Remote("/no/such/folder")}, "does not exist"),
-        ({}, {"remote": _client.Remote("bucket/folder")}, "has to be an absolute path"),
+        ({}, {"storage": _client.BackupStorage("/no/such/folder")}, "does not exist"),
+        ({}, {"storage": _client.BackupStorage("bucket/folder")}, "has to be an absolute path"),
     ],
 )
 def test_refusal_leaves_the_folder_as_it_is(store, files, changes, cause):
     bert = control_node(store, "bert", files, **changes)
-    with pytest.raises(RemoteError, match=cause):
+    with pytest.raises(StorageError, match=cause):
         fetch(bert)
     assert content(bert) == files
 
@@ -119,9 +119,9 @@ def test_refusal_leaves_the_folder_as_it_is(store, files, changes, cause):
 def test_other_masters_can_take_over(store, anna):
     bert = control_node(store, "bert", owner={**OWNER, "masters": ["192.0.2.9"]})
     fetch(bert, take_over=True)
-    assert bert.changed() == [_state.OWNER]
+    assert bert.list_changes() == [_state.OWNER_FILE]
     bert.send()
-    with pytest.raises(RemoteError, match="belongs to the cluster"):
+    with pytest.raises(StorageError, match="belongs to the cluster"):
         fetch(anna)
 
 
@@ -133,27 +133,27 @@ def test_master_that_leaves_opens_the_remote_for_the_last_time(store, anna):
     def run_with(**groups):
         settings = _value_checks.Settings(values, values, _expressions.known())
         read = _reader.Read(Inventory(groups, values, {}, defaults), settings, {}, {}, [], [])
-        remote, _warnings, problems = _remote_state.fetch(read, folder=str(anna.folder))
+        remote, _warnings, problems = _remote_state.fetch(read, directory=str(anna.directory))
         assert not problems
         return dataclasses.replace(anna, owner=remote["owner"])
 
     run_with(masters=[old, new], **{LEAVING: [old]}).send()
-    assert run_with(masters=[new]).changed() == []
+    assert run_with(masters=[new]).list_changes() == []
 
 
 def test_archive_without_the_passphrase_is_refused(store, anna):
     (store / "state/000002-20260101T000000Z-00.vault").write_bytes(_archive.packed({KEY: b"forged"}, below=""))
-    with pytest.raises(RemoteError, match="not encrypted"):
+    with pytest.raises(StorageError, match="not encrypted"):
         fetch(anna)
 
 
 def test_remote_that_has_lost_an_archive_gets_it_again_only_on_request(store, anna):
     (store / edit(anna, {KEY: "second key"}).send()).unlink()
     for attempt in (anna.fetch, anna.send):
-        with pytest.raises(RemoteError, match="no longer has state/000002"):
+        with pytest.raises(StorageError, match="no longer has state/000002"):
             attempt()
     fetch(anna, take_over=True)
-    assert (content(anna)[KEY], anna.changed()) == ("second key", ["pki"])
+    assert (content(anna)[KEY], anna.list_changes()) == ("second key", ["pki"])
 
 
 def snapshot_task(store, *options, prefix=(), **arguments):

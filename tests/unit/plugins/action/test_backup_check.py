@@ -63,7 +63,7 @@ def test_warning_if_the_clock_is_behind(check, tmp_path):
 
 
 def test_remote_needs_the_same_keys(check, monkeypatch):
-    monkeypatch.setattr(_state.State, "newest_keys", lambda _self: {})
+    monkeypatch.setattr(_state.State, "read_newest_keys", lambda _self: {})
     with pytest.raises(_base.Refused, match="has other CAs or keys"):
         check(b"not encrypted", remote={"path": "/mnt/backups", "owner": {}, "snapshot": ""})
 

@@ -33,7 +33,7 @@ class Remote:
     def __init__(self, files):
         self.files = files
 
-    def names(self):
+    def list_files(self):
         if self.files is None:
             raise _client.Unavailable("It is down.")
         return sorted(self.files)
