@@ -22,8 +22,11 @@
     __cluster_manifests: true
     # The members that stay remain as they are.
     __cluster_playbook: {keeps_etcd: true}
-    __cluster_expelled: "{{ remove_hosts | default([]) if remove_compromised | default(false) | bool else [] }}"
-    __cluster_leaving: "{{ remove_hosts | default([]) | quorate.kubernetes.as_list + remove_members | default([]) | quorate.kubernetes.as_list }}"
+    __cluster_expelled: >-
+      {{ remove_hosts | default([]) | quorate.kubernetes.as_declared('remove_hosts') if remove_compromised | default(false) | bool else [] }}
+    __cluster_leaving: >-
+      {{ remove_hosts | default([]) | quorate.kubernetes.as_declared('remove_hosts')
+      + remove_members | default([]) | quorate.kubernetes.as_declared('remove_members') }}
 
 - name: Find out which of the leaving hosts are reachable
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.leaving') }}"

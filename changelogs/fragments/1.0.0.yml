@@ -81,6 +81,7 @@ breaking_changes:
   - backup storage - it needs rclone 1.57. A misspelt option in ``cluster_remote_settings``, or a password in ``cluster_remote``, is refused.
   - roles - only ``cluster`` runs alone. The others fail and name the playbook to run.
   - all playbooks - a file or directory that is renamed as a backup is called ``PATH.backup-TIME`` instead of ``PATH.aside-TIME``.
+  - all playbooks - ``artifacts_accept_unpinned=true``, which accepted nothing, and a pool whose node names would be too long are refused.
 deprecated_features:
   - light_forks, light_start - the callback, its option ``send_bytecode`` and the vars plugin do nothing. Remove them from ``ansible.cfg``.
   - rollout, group_host - these modules will be removed in version 2.0.0. Run ``site``, ``upgrade`` or ``reboot``, and use ``ansible.builtin.add_host``.

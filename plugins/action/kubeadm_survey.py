@@ -29,7 +29,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
     Refusal,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _variables
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _value_reader
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _templates
 
 DIGESTS_FILE = _templates.ROLES / "artifacts/files/digests.txt"
@@ -42,7 +42,7 @@ class ActionModule(_base.LocalAction):
         "directory": {"type": "path", "default": ""},
         "state": {"type": "str", "choices": ["written", "admitted"], "default": "written"},
     }
-    ERRORS = (_local.LocalError, _variables.VariableError, OSError)
+    ERRORS = (_local.LocalError, _value_reader.VariableError, OSError)
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         hostvars = task_vars["hostvars"]

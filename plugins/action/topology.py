@@ -22,6 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _variables as _deprecated_variables
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _application_checks,
     _cloud_names,
     _dns_port,
     _flag_checks,
@@ -184,6 +185,7 @@ class ActionModule(_base.LocalAction):
         _deprecated_variables.warn(settings.given.values())
         warnings = [*_version_checks.warnings(inventory), *remote_warnings, *read.warnings, *_flag_checks.warnings(inventory)]
         warnings += [*_network_checks.warnings(inventory), *_cloud_names.warnings(inventory), *_pool_checks.warnings(inventory)]
+        warnings += _application_checks.warnings(inventory)
         manifest_problems, manifest_warnings = self._manifest_findings(inventory, folder=beside, arguments=arguments)
         found, warnings = found + manifest_problems, warnings + manifest_warnings + schema_warnings
         result = {"warnings": warnings[:SHOWN_PROBLEMS]} if warnings else {}

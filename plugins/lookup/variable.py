@@ -47,7 +47,7 @@ from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variables import VariableError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._value_reader import VariableError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 
@@ -63,4 +63,6 @@ class LookupModule(LookupBase):
         try:
             return [topology["inventory_directory"] if name == "inventory_dir" else evaluator.for_roles(str(name)) for name in terms]
         except (_expressions.ExpressionError, VariableError, KeyError) as error:
-            raise AnsibleLookupError(f"{', '.join(terms)} cannot be computed: {error}. Set it to a value, or leave it out.") from None
+            raise AnsibleLookupError(
+                f"{', '.join(terms)} cannot be computed: {str(error).rstrip('.')}. Set it to a value, or leave it out."
+            ) from None

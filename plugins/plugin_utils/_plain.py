@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import datetime
 from collections.abc import Mapping
 from typing import Any
 
@@ -18,4 +19,7 @@ def plain(value: Any) -> Any:
         return {str(key): plain(item) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
         return [plain(item) for item in value]
+    if isinstance(value, datetime.datetime) and value.tzinfo:
+        # YAML has parsed a time without quotes. Kubernetes takes only RFC 3339.
+        return value.isoformat().replace("+00:00", "Z")
     return value if value is None or isinstance(value, (bool, int, float)) else str(value)

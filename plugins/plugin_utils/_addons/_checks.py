@@ -1,50 +1,24 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: checks addons_extra before any host is contacted. No message has a value, which may be a secret."""
+"""Private to quorate.kubernetes: checks addons_extra before any host is contacted. No message has a value that may be a secret."""
 
 from __future__ import annotations
 
-import difflib
 import graphlib
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _names
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _rows
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _row as _charts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addon_table, _text_values
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addon_table
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN, EXTRA, Addon
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._value_reader import VariableError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _reader
-
-SIGN_KEYS = {"apiVersion", "kind", "name"}
-
-
-def _are_texts(value: Any) -> bool:
-    return (isinstance(value, str) and not value.lstrip().startswith(("[", "{"))) or (
-        isinstance(value, list) and all(isinstance(one, str) for one in value)
-    )
-
-
-def _is_sign(value: Any) -> bool:
-    has_keys = isinstance(value, Mapping) and SIGN_KEYS <= value.keys() <= {*SIGN_KEYS, "namespace", "condition"}
-    return has_keys and all(isinstance(one, str) and one for one in value.values())
-
-
-RULES: Mapping[str, tuple[Callable[[Any], bool], str]] = {
-    **dict.fromkeys(("enabled", "prune", "wait"), (_text_values.is_truth, "true or false")),
-    "timeout": (lambda value: str(value).isdecimal() and int(value) > 0, "a whole number of seconds above 0"),
-    "needs": (_are_texts, "a list of names of add-ons"),
-    "health": (
-        lambda value: isinstance(value, list) and all(map(_is_sign, value)),
-        "a list whose entries have apiVersion, kind and name, and may have namespace and condition",
-    ),
-    "files": (_are_texts, "a list of paths"),
-    "objects": (lambda value: isinstance(value, list), "a list of objects"),
-    "text": (lambda value: isinstance(value, str), "text"),
-}
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 
 def check(inventory: Inventory, *, directory: str, loader: Any) -> tuple[list[Problem], list[str]]:
@@ -71,35 +45,24 @@ def _disagreements(inventory: Inventory) -> Iterator[Problem]:
 
 def problems(extra: Mapping[Any, Any], *, built_in: Collection[str], directory: str) -> list[Problem]:
     """C(built_in) are the add-ons of the collection that are on."""
+    try:
+        extra = _expressions.known().read_structure(EXTRA, extra)
+    except VariableError as error:
+        return list(error.problems)
     found = [one for name, row in extra.items() for one in _of_row(str(name), row, directory=directory)]
     return found or [*_between(_rows.of_user(extra), built_in=built_in)]
 
 
-def _of_row(name: str, row: Any, *, directory: str) -> Iterator[Problem]:
+def _of_row(name: str, row: Mapping[str, Any], *, directory: str) -> Iterator[Problem]:
     place = f"{EXTRA}.{show_name(name)}"
     if name in BUILT_IN:
         yield Problem(f"{place} has the name of the add-on of {BUILT_IN[name].switch}", f"Choose another name, such as my-{name}")
     elif not _names.is_label(name):
         yield Problem(f"{place} has a name that Kubernetes does not accept", "Use at most 63 lower-case letters, digits and hyphens")
-    if not isinstance(row, Mapping):
-        yield Problem(f"{place} is no mapping", "Give it files, objects, text or chart. To turn it off, set enabled: false in it")
-        return
-    if wrong := [*_of_keys(place, row)]:
-        yield from wrong
-    elif _addon_table.is_enabled(row):
+    if row.get("timeout", 1) < 1:
+        yield Problem(f"{place}.timeout must be above 0", "Write it like 300 or 5m. To go on at once, set wait: false")
+    if _addon_table.is_enabled(row):
         yield from _of_source(name, row, directory=directory)
-
-
-def _of_keys(place: str, row: Mapping[Any, Any]) -> Iterator[Problem]:
-    known = sorted({*RULES, *_charts.KEYS})
-    for key, value in row.items():
-        if key not in known:
-            close = difflib.get_close_matches(str(key), known, n=1, cutoff=0.5)
-            yield Problem(
-                f"{place} has the unknown key {show_name(str(key))}", f"Did you mean {close[0]}?" if close else f"Use {', '.join(known)}"
-            )
-        elif key in RULES and not RULES[key][0](value):
-            yield Problem(f"{place}.{key} must be {RULES[key][1]}", "Correct it, or remove the key")
 
 
 def _of_source(name: str, row: Mapping[str, Any], *, directory: str) -> Iterator[Problem]:

@@ -8,21 +8,18 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from ansible.module_utils.parsing.convert_bool import boolean
-
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import Sign
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import Identity
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _row as _charts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addon_table, _text_values
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addon_table
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN, EXTRA, Addon
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _reader
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 
 MANIFEST_KEYS = ("objects", "text", "files")
 
 
 def of_user(extra: Mapping[str, Any]) -> list[Addon]:
-    """The enabled rows. They have no problems."""
+    """The enabled rows. They have their types, and no problems."""
     return [_row(str(name), row) for name, row in extra.items() if _addon_table.is_enabled(row)]
 
 
@@ -31,14 +28,14 @@ def _row(name: str, row: Mapping[str, Any]) -> Addon:
         name,
         manifests={key: row[key] for key in MANIFEST_KEYS if key in row},
         chart={key: row[key] for key in _charts.KEYS if key in row},
-        needs=tuple(plain(_text_values.as_list(row.get("needs")))),
+        needs=tuple(row.get("needs", ())),
         health=tuple(
             Sign(Identity(one["apiVersion"], one["kind"], one.get("namespace", ""), one["name"]), one.get("condition", ""))
-            for one in plain(row.get("health") or [])
+            for one in row.get("health", ())
         ),
-        wait=boolean(row.get("wait", True)),
-        timeout=int(row.get("timeout", 0)),
-        prune=boolean(row.get("prune", True)),
+        wait=row.get("wait", True),
+        timeout=row.get("timeout", 0),
+        prune=row.get("prune", True),
     )
 
 

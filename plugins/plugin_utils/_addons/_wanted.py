@@ -17,6 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _crd_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN, EXTRA, Addon
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._value_reader import VariableError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _inventory_check, _reader
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import Manifest, Source
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _templates
@@ -84,7 +85,7 @@ class Variables:
 
     def wanted(self) -> Wanted:
         built_in = [row for row in BUILT_IN.values() if self._is_on(row.switch)]
-        rows = _rows.in_order([*built_in, *_rows.of_user(_text_values.as_mapping(self[EXTRA]))])
+        rows = _rows.in_order([*built_in, *_rows.of_user(self._read_structure(EXTRA))])
         found = arranged(
             rows, {row.name: [*self._definitions(row), *self.objects(row)] for row in rows}, self._set(_inventory_check.SETS[-1])
         )
@@ -102,6 +103,12 @@ class Variables:
         """The objects of the CNI and of the cloud controller manager."""
         return [identity(one) for names in _inventory_check.SETS[:-1] for one in self._set(names)]
 
+    def _read_structure(self, name: str) -> Any:
+        try:
+            return _expressions.known().read_structure(name, self[name])
+        except VariableError as error:
+            raise _base.Refused(str(error)) from None
+
     def _is_on(self, switch: str) -> bool:
         is_list = isinstance(_expressions.role_defaults()[switch], list)
         return bool(_text_values.as_list(self[switch]) if is_list else boolean(self[switch], strict=False))
@@ -111,7 +118,8 @@ class Variables:
         return [one for one in self._read(_reader.Given(rendered=sources)) if one["kind"] == DEFINITION]
 
     def _set(self, names: _reader.Names) -> list[Manifest]:
-        return self._read(_reader.Given.of(self[names.objects], self[names.text], self[names.files], directory=self.directory, names=names))
+        objects = self._read_structure(names.objects)
+        return self._read(_reader.Given.of(objects, self[names.text], self[names.files], directory=self.directory, names=names))
 
     def _read(self, given: _reader.Given) -> list[Manifest]:
         reading = _reader.read(given, loader=self._action._loader)

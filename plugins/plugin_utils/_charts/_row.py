@@ -13,6 +13,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _names
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_name
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _value_reader, _value_types
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 
 OCI = "oci://"
@@ -50,7 +51,10 @@ class Chart:
 
     @classmethod
     def of(cls, name: str, row: Mapping[str, Any]) -> Chart:
-        return cls(**{"release": str(name), **{key: plain(row[key]) for key in KEYS if key in row}})
+        """Raises C(VariableError) if a key has the wrong type."""
+        given = {key: plain(row[key]) for key in KEYS if key in row}
+        typed = _value_reader.read(given, _value_types.ADDON, place=f"addons_extra.{show_name(str(name))}")
+        return cls(**{"release": str(name), **typed})
 
     @property
     def title(self) -> str:
@@ -67,12 +71,6 @@ class Chart:
 
 KEYS = tuple(field.name for field in dataclasses.fields(Chart))
 
-_TYPES: dict[str, tuple[type, str]] = {
-    "values": (dict, "a mapping"),
-    "values_files": (list, "a list"),
-    "plain_http": (bool, "true or false"),
-}
-
 
 def path_of(name: str, directory: str) -> str:
     return os.path.abspath(os.path.join(directory, os.path.expanduser(name)))
@@ -80,21 +78,17 @@ def path_of(name: str, directory: str) -> str:
 
 def problems(name: str, row: Mapping[str, Any], *, directory: str) -> Iterator[Problem]:
     """What is wrong with the keys of a chart. Relative paths begin at C(directory). No message quotes a URL, a login or a value."""
-    chart = Chart.of(name, row)
-    for what, remedy in [*_wrong_types(chart)] or [
+    try:
+        chart = Chart.of(name, row)
+    except _value_reader.VariableError as error:
+        yield from error.problems
+        return
+    for what, remedy in [
         *_wrong_names(chart),
         *_wrong_source(chart, directory),
         *_missing_files(chart, directory),
     ]:
         yield Problem(what=f"addons_extra.{show_name(str(name))}.{what}", remedy=remedy)
-
-
-def _wrong_types(chart: Chart) -> Iterator[_Finding]:
-    for key in KEYS:
-        kind, words = _TYPES.get(key, (str, "text"))
-        if (value := getattr(chart, key)) != () and not isinstance(value, kind):
-            remedy = "Put it in quotes" if kind is str and isinstance(value, (int, float)) else "Correct it, or remove the key"
-            yield f"{key} must be {words}, but it is {'empty' if value is None else type(value).__name__}", remedy
 
 
 def _wrong_names(chart: Chart) -> Iterator[_Finding]:
@@ -153,7 +147,7 @@ def _wrong_local(chart: Chart, directory: str) -> Iterator[_Finding]:
 
 def _missing_files(chart: Chart, directory: str) -> Iterator[_Finding]:
     for key, name in [*(("values_files", one) for one in chart.values_files), *([("ca_file", chart.ca_file)] if chart.ca_file else [])]:
-        if not isinstance(name, str) or not name.isprintable():
+        if not name.isprintable():
             yield f"{key} has something other than a path", "Name the file, and not its content"
         elif not os.path.isfile(path_of(name, directory)):
             yield (

@@ -15,9 +15,11 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _redaction
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _row as _charts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addon_table, _text_values
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addon_table, _text_values, _value_types
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._value_reader import VariableError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _inventory_check, _reader
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 PUBLIC_KEYS = frozenset(
     {
@@ -49,6 +51,13 @@ class Variables:
         self._read: list[_reader.Given] = []
 
     def secrets(self, name: str, value: Any, *, is_secret: bool) -> Iterator[str]:
+        if name in _value_types.STRUCTURES:
+            # A secret may be inside a text that stands for a mapping.
+            with contextlib.suppress(VariableError):
+                yield from self._find(name, _expressions.known().read_structure(name, value), is_secret=is_secret)
+        yield from self._find(name, value, is_secret=is_secret)
+
+    def _find(self, name: str, value: Any, *, is_secret: bool) -> Iterator[str]:
         if name == _addon_table.EXTRA and isinstance(value, Mapping):
             return (secret for row in value.values() if isinstance(row, Mapping) for secret in self._of_addon(row))
         if value and name in TEXTS | FILES:
@@ -61,7 +70,7 @@ class Variables:
     def _of_addon(self, row: Mapping[str, Any]) -> Iterator[str]:
         """Any value of a chart may be a secret. Names of charts and namespaces are none, and the logs would be useless without them."""
         for key, value in row.items():
-            yield from self.secrets(f"addons_{key}", value, is_secret=key in ("password", "values"))
+            yield from self._find(f"addons_{key}", value, is_secret=key in ("password", "values"))
         for name in _text_values.as_list(row.get("values_files")):
             with contextlib.suppress(AnsibleError):
                 yield from of_value(plain(self._loader.load_from_file(_charts.path_of(str(name), self._directory))), is_secret=True)

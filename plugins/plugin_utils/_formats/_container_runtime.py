@@ -30,8 +30,6 @@ CONTAINERD_LOGINS = "/etc/containerd/logins.toml"
 CRIO_LOGINS = "/etc/crio/logins.json"
 CRIO_REGISTRIES = "/etc/containers/registries.conf.d/50-quorate.conf"
 
-REGISTRY_KEYS = ("ca", "mirrors", "password", "username")
-PROXY_KEYS = ("http", "https", "no_proxy")
 _REGISTRY = re.compile(r"[A-Za-z0-9][A-Za-z0-9.-]*(:\d+)?")
 _URL = re.compile(r"https?://[A-Za-z0-9][^\s\"'\\]*")
 _HANDLER = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
@@ -165,16 +163,15 @@ def problems(
         if reason := _registry_problem(name, given):
             yield (
                 f"container_runtime_registries: {show(name)} {reason}",
-                "Correct it. See docs/downloads.md#use-a-private-registry-or-a-registry-mirror",
+                "Write it like registry.example.com: {mirrors: [https://mirror.example.com], username: NAME, password: SECRET}",
             )
         elif runtime == DOCKER and (reason := _docker_problem(name, given)):
             yield f"container_runtime_registries: {show(name)} {reason}", "Correct it, or choose another container_runtime_name"
-    unknown = sorted(set(proxy).difference(PROXY_KEYS))
-    wrong = unknown or [name for name in ("http", "https") if proxy.get(name) and not _URL.fullmatch(str(proxy[name]))]
-    if wrong:
-        yield f"container_runtime_proxy: {', '.join(map(show, wrong))} is no setting, or no URL", f"Set {', '.join(PROXY_KEYS)} only"
+    for name in ("http", "https"):
+        if proxy.get(name) and not _URL.fullmatch(proxy[name]):
+            yield f"container_runtime_proxy: {show(name)} is no URL", "Write it like http://proxy.example.com:3128"
     for name, given in classes.items():
-        if not _HANDLER.fullmatch(str(name)) or not isinstance(given, Mapping) or not given:
+        if not _HANDLER.fullmatch(str(name)) or not given:
             yield (
                 f"container_runtime_classes: {show(name)} is no lower-case name with settings",
                 "Set at least path, the OCI runtime binary",
@@ -210,15 +207,13 @@ def version_problems(runtime: str, versions: Mapping[str, str]) -> Iterator[tupl
         )
 
 
-def _registry_problem(name: Any, given: Any) -> str:
+def _registry_problem(name: str, given: Mapping[str, Any]) -> str:
     if not _REGISTRY.fullmatch(str(name)):
         return "is no HOST or HOST:PORT, such as registry.example.com:5000"
-    if not isinstance(given, Mapping) or not given or set(given).difference(REGISTRY_KEYS):
-        return f"has other settings than {', '.join(REGISTRY_KEYS)}"
     if bool(given.get("username")) != bool(given.get("password")):
         return "needs both username and password, or none of them"
     mirrors = given.get("mirrors") or []
-    if not isinstance(mirrors, list) or not all(_URL.fullmatch(str(mirror)) for mirror in mirrors):
+    if not all(_URL.fullmatch(str(mirror)) for mirror in mirrors):
         return "needs a list of URLs as mirrors, such as [https://mirror.example.com]"
     if given.get("ca") and not str(given["ca"]).lstrip().startswith("-----BEGIN CERTIFICATE-----"):
         return "needs the text of a PEM certificate as ca, for example from lookup('file', ...)"

@@ -19,6 +19,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._net
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variable_rules import HOST_PATHS
 
 ADDRESSES, DIRECTORY = "addons_load_balancer_addresses", "addons_storage_directory"
+ANNOTATIONS = "addons_ingress_service_annotations"
+FIXED_ADDRESS_KEYS = ("metallb.io/loadBalancerIPs", "metallb.universe.tf/loadBalancerIPs")
 # "This network", loopback, link-local, multicast and broadcast.
 RESERVED = ("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3", "::/3", "fe00::/7")
 # Directories of the system, the components and the runtimes that no variable of HOST_PATHS names.
@@ -50,6 +52,20 @@ def problems(inventory: Inventory) -> Iterator[Problem]:
     if inventory.of(master, "addons_storage", False):
         for node in inventory.nodes:
             yield from (Problem(hosts=(node,), what=what, remedy=remedy) for what, remedy in _directory(inventory, node, master=master))
+
+
+def warnings(inventory: Inventory) -> Iterator[str]:
+    """Fixed addresses of Traefik outside the ranges. They are no errors, because an IPAddressPool of the user may have them."""
+    if not inventory.masters or not inventory.of(inventory.masters[0], "addons_ingress", False):
+        return
+    master = inventory.masters[0]
+    ranges = [_range(text) for text in inventory.of(master, ADDRESSES, [])]
+    annotations = inventory.of(master, ANNOTATIONS, {})
+    for key in FIXED_ADDRESS_KEYS:
+        for text in str(annotations.get(key, "")).split(","):
+            fixed = _range(text)
+            if ranges and fixed and not any(map(fixed.overlaps, ranges)):
+                yield f"{ANNOTATIONS} asks for {text.strip()}, but MetalLB assigns only {ADDRESSES}. Add the address there."
 
 
 def _differences(inventory: Inventory, master: str) -> Findings:

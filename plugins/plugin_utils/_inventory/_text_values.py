@@ -1,13 +1,13 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: parses the lists and mappings that INI files and C(-e NAME=VALUE) deliver as text."""
+"""Private to quorate.kubernetes: parses the numbers, lists and mappings that INI files and C(-e NAME=VALUE) deliver as text."""
 
 from __future__ import annotations
 
 import ast
+import contextlib
 import json
-import operator
 import re
 from typing import Any
 
@@ -21,6 +21,36 @@ MOST_ITEMS = 1_000_000
 
 # A shell and a host line of INI take the quotes out of {"a":"b"}. What starts with // continues a list of URLs.
 _UNQUOTED = r" *[\w./-]+:(?!//)[^,{}\[\]\"']+"
+
+_MILLISECONDS = {"ms": 1, "s": 1000, "m": 60_000, "min": 60_000, "h": 3_600_000, "d": 86_400_000, "w": 604_800_000}
+# G and GB are left out: they mean powers of 1000 in Kubernetes, and powers of 1024 in systemd.
+_BYTES = {f"{prefix}i{end}": 1024**power for power, prefix in enumerate("KMGT", start=1) for end in ("", "B")}
+_UNITS = {
+    "milliseconds": (_MILLISECONDS, 1),
+    "seconds": (_MILLISECONDS, _MILLISECONDS["s"]),
+    "days": (_MILLISECONDS, _MILLISECONDS["d"]),
+    "bytes": (_BYTES, 1),
+}
+"""For each unit of a variable: the size of each suffix, and its own size."""
+_AMOUNT = r"([0-9]+(?:\.[0-9]+)?) ?([A-Za-z]+) ?"
+
+
+def as_number(value: Any, *, unit: str = "") -> int | float | None:
+    """The number that a value such as C("90") or C(1m30s) stands for. It is an int if it is whole, and None if there is none."""
+    text = str(value).strip()
+    with contextlib.suppress(ValueError):
+        return int(text)
+    try:
+        number = _convert_amounts(text, unit) if re.fullmatch(f"({_AMOUNT})+", text) else float(text)
+    except (KeyError, ValueError):
+        return None
+    return int(number) if number.is_integer() else number
+
+
+def _convert_amounts(text: str, unit: str) -> float:
+    suffixes, size = _UNITS[unit]
+    total = sum(float(number) * suffixes[suffix] for number, suffix in re.findall(_AMOUNT, text))
+    return round(total, 3) / size
 
 
 def is_truth(value: Any) -> bool:
@@ -45,7 +75,7 @@ def as_list(value: Any) -> Any:
 def as_mapping(value: Any) -> Any:
     """The mapping that a text such as C({a: 1}) stands for. An empty value is an empty mapping. Everything else is returned as it is."""
     if not isinstance(value, str):
-        return {} if value is None else value
+        return {} if value in (None, []) else value
     text = str(value).strip()
     if re.fullmatch(rf"\{{{_UNQUOTED}(,{_UNQUOTED})*\}}", text):
         text = re.sub(r"([{,] *[\w./-]+):", r"\1: ", text)
@@ -56,16 +86,30 @@ def as_mapping(value: Any) -> Any:
 
 
 def whole_numbers(value: Any) -> Any:
-    """A value with 800 in place of each 800.0, which is what a division gives. The same object if it has none."""
+    """A value with 800 in place of each 800.0, which is what a division gives."""
     if isinstance(value, float):
         return int(value) if value.is_integer() else value
-    if not isinstance(value, (dict, list)):
-        return value
-    given = list(value.values()) if isinstance(value, dict) else value
-    items = [whole_numbers(item) for item in given]
-    if all(map(operator.is_, items, given)):
-        return value
-    return dict(zip(value, items)) if isinstance(value, dict) else items
+    if isinstance(value, dict):
+        return {key: whole_numbers(item) for key, item in value.items()}
+    if isinstance(value, list):
+        return [whole_numbers(item) for item in value]
+    return value
+
+
+def is_usable_as_written(written: Any, value: Any) -> bool:
+    """Whether roles come from what is written to this value, with no more than the filters bool, int, as_list and as_mapping."""
+    if isinstance(value, bool):
+        return is_truth(written)
+    if isinstance(value, list):
+        items = as_list(written)
+        return isinstance(items, list) and len(items) == len(value) and all(map(is_usable_as_written, items, value))
+    if isinstance(value, dict):
+        entries = as_mapping(written)
+        return isinstance(entries, dict) and is_usable_as_written([*entries.items()], [list(entry) for entry in value.items()])
+    if isinstance(value, (int, float)):
+        with contextlib.suppress(ValueError):
+            return type(value)(str(written)) == value
+    return str(written) == str(value)
 
 
 def _is_misread(value: Any) -> bool:

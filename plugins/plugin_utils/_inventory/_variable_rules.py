@@ -52,7 +52,6 @@ _LINE = re.compile(r".*\S.*")
 _LOG_ENDPOINT = re.compile(r"|https?://[^\s/]+(/\S*)?|syslog\+(tls|tcp)://[^\s/:]+:\d+")
 _ADMISSION_PLUGIN = re.compile(r"[A-Z][A-Za-z]*")
 _MINOR_VERSION = re.compile(r"(kubernetes|etcd)=[0-9]+\.[0-9]+")
-# Traefik ignores the case, so another spelling would not replace a flag of the template.
 _TRAEFIK_FLAG = re.compile(r"[a-z][^\sA-Z=]*")
 _NAMESPACE = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
 
@@ -113,6 +112,11 @@ def _are_renewable(value: Any) -> bool:
     return {*names} <= {"", _pki_model.ALL, *_pki_model.COMPONENTS}
 
 
+def _is_release(value: str) -> bool:
+    """These words would seem to accept every package, and accept none."""
+    return value.lower() not in ("true", "yes", "on", "1", "all", "*")
+
+
 def _is_line(value: Any) -> bool:
     return isinstance(value, (int, float, str)) and not isinstance(value, bool) and _LINE.fullmatch(str(value)) is not None
 
@@ -131,8 +135,9 @@ _PASSPHRASE = Rule("a text of at least 16 characters", lambda value: value == ""
 RULES: Mapping[str, Rule] = {
     "addons_coredns_replicas": _numbers("a number of pods", 1),
     "addons_ingress_certificate": Rule("the name of a Secret in kube-system", lambda value: value == "" or is_domain(value)),
-    "addons_ingress_flags": Rule("a flag in lower case and without dashes, such as log.level, with a value or a list", _is_traefik_flag),
+    "addons_ingress_flags": Rule("a flag, such as log.level, with a value or a list", _is_traefik_flag),
     "addons_ingress_replicas": _numbers("a number of pods", 1),
+    "artifacts_accept_unpinned": Rule("PACKAGE or PACKAGE=VERSION, such as flannel,", _is_release),
     "bundle_architectures": Rule("a list with amd64, arm64 or both", bool, each=False),
     "bundle_control_architecture": _texts("amd64 or arm64", re.compile(r"|amd64|arm64")),
     "bundle_images": _texts("an image with a tag, as NAME:TAG or NAME:TAG@DIGEST,", _further_images.REFERENCE),
@@ -221,6 +226,13 @@ RULES: Mapping[str, Rule] = {
     "workers_drain_timeout": _WAIT,
     "workers_ready_timeout": _WAIT,
 }
+
+
+def find_unit(name: str) -> str:
+    """What a variable counts, as its rule or its name says. Empty unless that is a time or a size."""
+    words = RULES[name].words if name in RULES else ""
+    found = re.search(r"number of (seconds|milliseconds|days|bytes)", words) or re.search(r"_(bytes)$", name)
+    return found[1] if found else ""
 
 
 def reasons(name: str, value: Any, *, default: Any = None) -> Iterator[str]:

@@ -5,9 +5,6 @@
 
 Ansible checks the arguments of a role only when the role runs. It stops at the first host, and ignores misspelt names. This check covers all variables
 of all hosts before anything runs.
-
-C(ArgumentSpecValidator) is not used. It accepts a list as text, and splits the text C([a, b]) at its comma. Its messages also have the values of secrets,
-and no position in a list.
 """
 
 from __future__ import annotations
@@ -16,13 +13,18 @@ import dataclasses
 import fnmatch
 import re
 from collections.abc import Iterable, Mapping
-from typing import Any, Callable, Optional
+from typing import Any, Optional
 
-from ansible.module_utils.parsing.convert_bool import BOOLEANS, boolean
-
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import closest, distance
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import distance
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _empty_values, _text_values, _variable_rules
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _empty_values,
+    _text_values,
+    _value_reader,
+    _value_types,
+    _variable_rules,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._value_reader import VariableError
 
 # Variables that the collection sets during a run. This includes facts, which Ansible also makes variables by default.
 RUNTIME_NAMES = ("cluster_topology", "*_plan", "pki_authorities")
@@ -31,26 +33,36 @@ FOREIGN = "cluster_foreign_variables"
 # For these variables null does not mean the default. It turns a file off, like the empty text.
 NULL_IS_NONE = ("etcd_restore_path", "etcd_snapshot_destination", "node_firewall_networks", "status_directory")
 
-# The programs that get these settings refuse 800.0 for a whole number. Kubernetes accepts it in its configuration files.
-NEED_WHOLE_NUMBERS = re.compile(r"container_runtime_config|flannel_(backend|network|cni_config)|node_(sysctls|journald_config)")
+# Only runs that apply add-ons report the mistakes in its entries. A backup or a repair must not stop at them.
+CHECKED_LATER = "addons_extra"
 
 # They differ from the name of a role by one letter, but are no misspellings.
 WORDS = ("clutter", "remote", "states")
 
-TYPES = {
-    "str": "text",
-    "path": "a path",
-    "bool": "true or false",
-    "int": "a whole number",
-    "float": "a number",
-    "list": "a list",
-    "dict": "a mapping of names to values",
+# What people call a thing, and our words for it.
+SYNONYMS = {
+    "apiserver": "api_server",
+    "args": "flags",
+    "charts": "extra",
+    "cidr": "network",
+    "dashboard": "headlamp",
+    "dir": "directory",
+    "helm_charts": "extra",
+    "extra_args": "flags",
+    "loadbalancer": "load_balancer",
+    "local_path": "storage",
+    "manifests": "files",
+    "metallb": "load_balancer",
+    "mirrors": "registries",
+    "path": "directory",
+    "range": "addresses",
+    "retention": "keep",
+    "traefik": "ingress",
+    "vip": "virtual_address",
 }
-SAMPLES = {"list": "[a, b]", "dict": "{a: 1, b: 2}"}
 
 
-class VariableError(Exception):
-    """A value does not match its specification."""
+_UNFIT = object()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -78,15 +90,23 @@ class Declared:
             return True
         return spec.get("default") not in ("", []) and (bool(value) or not _empty_values.says(spec, _empty_values.HAS_MEANING))
 
-    def meant(self, name: str, value: Any) -> Any:
-        """A value as the roles have to get it: empty for C(none), and 800 for 800.0. The same object if nothing differs."""
-        spec = self.specs[name]
-        if _empty_values.is_off(value, spec):
+    def type_of(self, name: str) -> _empty_values.Spec:
+        return _value_types.complete(name, self.specs[name])
+
+    def read(self, name: str, value: Any) -> Any:
+        """A value as the roles have to get it. Raises C(VariableError)."""
+        if _empty_values.is_off(value, self.specs[name]):
             return ""
-        # Before ansible-core 2.19, a number that a template computes is a text.
-        if spec.get("type") == "int" and isinstance(value, str) and re.fullmatch(r"[0-9]+\.0", value):
-            return value.removesuffix(".0")
-        return _text_values.whole_numbers(value) if spec.get("type") == "int" or NEED_WHOLE_NUMBERS.fullmatch(name) else value
+        try:
+            return _value_reader.read(value, self.type_of(name), place=name)
+        except VariableError:
+            if name == CHECKED_LATER and isinstance(_text_values.as_mapping(value), Mapping):
+                return _value_reader.read(value, self.specs[name], place=name)
+            raise
+
+    def read_structure(self, name: str, value: Any) -> Any:
+        """A list or mapping with all its entries, at the place where it is used. Null is an empty one."""
+        return _value_reader.read("" if value is None else value, self.type_of(name), place=name)
 
 
 def declared(specifications: Mapping[str, Mapping[str, Any]]) -> Declared:
@@ -117,7 +137,7 @@ def check(hosts: Mapping[str, Mapping[str, Any]], *, known: Declared) -> Checked
     values: dict[str, dict[str, Any]] = {}
     problems: list[Problem] = []
     # Hosts share the values of their groups, so each is checked once.
-    results: dict[tuple[str, int], tuple[Any, list[str]]] = {}
+    results: dict[tuple[str, int], tuple[Any, list[Problem]]] = {}
     others: dict[tuple[str, tuple[str, ...]], list[str]] = {}
     samples: dict[str, Any] = {}
     for host, variables in hosts.items():
@@ -130,10 +150,10 @@ def check(hosts: Mapping[str, Mapping[str, Any]], *, known: Declared) -> Checked
                 continue
             if (name, id(value)) not in results:
                 results[name, id(value)] = _checked(name, value, known=known)
-            result, reasons = results[name, id(value)]
+            result, found = results[name, id(value)]
             if result is not _UNFIT:
                 fitting[name] = result
-            problems += [_wrong(name, reason=reason, host=host) for reason in reasons]
+            problems += [dataclasses.replace(problem, hosts=(host,)) for problem in found]
     doubtful = set()
     for (name, foreign), names in others.items():
         if problem := unknown(name, known=known, foreign=foreign, value=samples[name]):
@@ -143,12 +163,17 @@ def check(hosts: Mapping[str, Mapping[str, Any]], *, known: Declared) -> Checked
     return Checked(values=values, problems=tuple(problems), doubtful=tuple(sorted(doubtful)))
 
 
-def _checked(name: str, value: Any, *, known: Declared) -> tuple[Any, list[str]]:
+def _checked(name: str, value: Any, *, known: Declared) -> tuple[Any, list[Problem]]:
     try:
-        result = coerce(value, spec=known.specs[name])
+        result = known.read(name, value)
     except VariableError as error:
-        return _UNFIT, [str(error)]
-    return result, list(_variable_rules.reasons(name, result, default=known.default(name)))
+        return _UNFIT, list(error.problems)
+    spec = known.type_of(name)
+    has_example = "example" in spec or (spec.get("default") and "{{" not in str(spec["default"]))
+    # The words of a rule show the form too.
+    remedy = _value_reader.show_form(spec) if has_example else f"Correct {name}, or leave it out"
+    reasons = _variable_rules.reasons(name, result, default=known.default(name))
+    return result, [Problem(what=f"{name}{reason}", remedy=remedy) for reason in reasons]
 
 
 def foreign_patterns(variables: Mapping[str, Any], *, known: Declared) -> tuple[str, ...]:
@@ -162,14 +187,10 @@ def is_foreign(name: str, patterns: Iterable[str]) -> bool:
     return any(fnmatch.fnmatchcase(name, pattern) for pattern in (*RUNTIME_NAMES, *patterns))
 
 
-def _wrong(name: str, *, reason: str, host: str) -> Problem:
-    return Problem(what=f"{name}{reason}", remedy=f"Correct {name}; the README of its role lists the valid values", hosts=(host,))
-
-
 def unknown(name: str, *, known: Declared, foreign: Iterable[str] = (), value: Any = None) -> Optional[Problem]:
     """The problem with a variable that no role declares. None unless it is likely a misspelling of one that they do."""
     meant = "" if is_foreign(name, foreign) else resembled(name, known=known)
-    if not meant or _has_own_prefix(name, meant) or _has_other_type(value, spec=known.specs[meant]):
+    if not meant or _has_own_prefix(name, meant) or _has_other_type(value, spec=known.type_of(meant)):
         return None
     return Problem(
         what=f"{show(name)[1:-1]} is no variable of quorate.kubernetes and would have no effect",
@@ -187,7 +208,13 @@ def _has_own_prefix(name: str, meant: str) -> bool:
 
 def _has_other_type(value: Any, *, spec: Mapping[str, Any]) -> bool:
     """Whether a value cannot be meant for a number or a switch. So cluster_site: paris is no misspelling of cluster_size."""
-    return value is not None and spec.get("type") in ("int", "float", "bool") and _CONVERSIONS[spec["type"]](value, spec) is _UNFIT
+    if value is None or spec.get("type") not in ("int", "float", "bool"):
+        return False
+    try:
+        _value_reader.read(value, spec, place="")
+    except VariableError:
+        return True
+    return False
 
 
 def _words(name: str) -> list[str]:
@@ -216,117 +243,18 @@ def _abbreviates(words: list[str], ours: list[str]) -> bool:
     )
 
 
-def coerce(value: Any, *, spec: Mapping[str, Any]) -> Any:
-    """Convert a value to the type in its specification."""
-    if value is None:
-        if spec.get("default") is None and not spec.get("required"):
-            return None
-        raise VariableError(" has no value (null)")
-    wanted = spec.get("type", "str")
-    result = _CONVERSIONS.get(wanted, _as_it_is)(value, spec)
-    choices = spec.get("choices") or ()
-    if result is _UNFIT and choices and wanted == "str":
-        result = value  # YAML reads on and no as truth values
-    if result is _UNFIT:
-        shown = "(secret)" if spec.get("no_log") else show(value)
-        hint = (
-            f", such as {SAMPLES[wanted]}. With -e, quote a value that has spaces" if wanted in SAMPLES and isinstance(value, str) else ""
-        )
-        raise VariableError(f" is {shown}, but {TYPES[wanted]} is needed{hint}")
-    wrong = [item for item in (result if wanted == "list" else [result]) if choices and item not in choices]
-    if wrong:
-        raise VariableError(f" is {show(wrong[0])}, but only {', '.join(str(choice) for choice in choices)} are possible")
-    return result
-
-
-_UNFIT = object()
-
-
-def _as_it_is(value: Any, spec: Mapping[str, Any]) -> Any:  # noqa: ARG001 - one signature for all conversions
-    return value
-
-
-def _text(value: Any, spec: Mapping[str, Any]) -> Any:  # noqa: ARG001
-    if isinstance(value, (int, float)) and not isinstance(value, bool):
-        return str(value)
-    return str(value) if isinstance(value, str) else _UNFIT
-
-
-def _truth(value: Any, spec: Mapping[str, Any]) -> Any:  # noqa: ARG001
-    if isinstance(value, bool):
-        return value
-    text = str(value).lower() if isinstance(value, (str, int)) else ""
-    return boolean(text) if text in BOOLEANS else _UNFIT
-
-
-def _whole(value: Any, spec: Mapping[str, Any]) -> Any:  # noqa: ARG001
-    if isinstance(value, bool) or not isinstance(value, (int, str)):
-        return _UNFIT
-    try:
-        return int(value)
-    except ValueError:
-        return _UNFIT
-
-
-def _number(value: Any, spec: Mapping[str, Any]) -> Any:  # noqa: ARG001
-    if isinstance(value, bool) or not isinstance(value, (int, float, str)):
-        return _UNFIT
-    try:
-        return float(value)
-    except ValueError:
-        return _UNFIT
-
-
-def _from_text(value: Any, parse: Callable[[Any], Any]) -> Any:
-    parsed = parse(value)
-    if isinstance(value, str) and (reason := _text_values.size_problem(parsed)):
-        raise VariableError(f" {reason}")
-    return parsed
-
-
-def _list(value: Any, spec: Mapping[str, Any]) -> Any:
-    value = _from_text(value, _text_values.as_list)
-    if not isinstance(value, (list, tuple)):
-        return _UNFIT
-    element = {**spec, "type": spec.get("elements", "raw"), "required": True, "choices": None}
-    result = []
-    for number, item in enumerate(value):
-        try:
-            result.append(coerce(item, spec=element))
-        except VariableError as error:
-            raise VariableError(f"[{number}]{error}") from None
-    return result
-
-
-def _mapping(value: Any, spec: Mapping[str, Any]) -> Any:
-    value = _from_text(value, _text_values.as_mapping)
-    if not isinstance(value, Mapping):
-        return _UNFIT
-    options = spec.get("options")
-    if not options:
-        return {str(key): item for key, item in value.items()}
-    missing = [key for key, option in options.items() if option.get("required") and key not in value]
-    if missing:
-        raise VariableError(f" has no {missing[0]}")
-    result = {}
-    for key, item in value.items():
-        if key not in options:
-            meant = closest(str(key), options)
-            hint = f"; did you mean {meant}?" if meant else f"; known are {', '.join(options)}"
-            raise VariableError(f" has an unknown key {show(str(key))}{hint}")
-        try:
-            result[str(key)] = coerce(item, spec=options[key])
-        except VariableError as error:
-            raise VariableError(f".{key}{error}") from None
-    return result
-
-
-_CONVERSIONS: Mapping[str, Callable[[Any, Mapping[str, Any]], Any]] = {
-    "str": _text,
-    "path": _text,
-    "bool": _truth,
-    "int": _whole,
-    "float": _number,
-    "list": _list,
-    "dict": _mapping,
-}
+def suggest(name: str, *, known: Declared) -> str:
+    """The variable that an unknown name may stand for: by its spelling, or else by its words. Empty if there is none."""
+    if meant := resembled(name, known=known):
+        return meant
+    written = "_".join(_words(name))
+    translated = re.sub(rf"(?<=_)({'|'.join(SYNONYMS)})(?=_|$)", lambda found: SYNONYMS[found[1]], written)
+    role, *rest = _words(translated)
+    words = set(rest) - {"enable", "enabled", "install"}
+    if not words:
+        return ""
+    longer = [other for other in known.specs if {role, *words} <= set(_words(other))]
+    of_other_role = [other for other in known.specs if set(_words(other)[1:]) == words]
+    candidates = longer or (of_other_role if len(of_other_role) == 1 else [])
+    # Of names with as many words, a role declares the main one first.
+    return min(candidates, key=lambda other: other.count("_"), default="")

@@ -20,6 +20,7 @@ LARGEST_OBJECT = 3 * MIB
 
 QUOTE = "Put it in quotes. YAML reads 1.0 as a number, and y, n, on and off as true or false"
 
+_KUSTOMIZE_FIELDS = frozenset(("resources", "bases", "components", "patches", "configMapGenerator", "secretGenerator", "helmCharts"))
 _SECRET_FIELDS = frozenset(("apiVersion", "kind", "metadata", "type", "immutable", "data", "stringData"))
 _METADATA = frozenset(
     {"name", "generateName", "namespace", "labels", "annotations", "ownerReferences", "finalizers", "deletionGracePeriodSeconds"}
@@ -35,7 +36,9 @@ def findings(thing: Any) -> Findings:
     if not isinstance(thing, Mapping):
         yield (), *_no_mapping(thing)
         return
-    if thing.get("kind") == "Kustomization" and str(thing.get("apiVersion", "kustomize.config.")).startswith("kustomize.config."):
+    # kustomization.yaml needs neither kind nor apiVersion.
+    kind = thing.get("kind", "Kustomization" if _KUSTOMIZE_FIELDS.intersection(thing) else "")
+    if kind in ("Kustomization", "Component") and str(thing.get("apiVersion", "kustomize.config.")).startswith("kustomize.config."):
         yield (), "a Kustomization is no object of a cluster", "Save the output of kubectl kustomize in a file, and name this file"
         return
     if problem := _manifests_plan.identity_problem(thing):

@@ -23,6 +23,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._mod
     Source,
     Unreadable,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 
 _PATH = re.compile(r"\s*[^\s{#]{0,999}(/|\.ya?ml|\.json)\S{0,999}\s*")
 
@@ -67,7 +68,7 @@ def read(given: Given, *, loader: Any = None) -> Reading:
     """All objects, and all problems. C(loader) is that of Ansible, for encrypted files."""
     reading, names = Reading(), given.names
     # Through JSON, because templates return Ansible's own types, and vaulted values are decrypted only when they are read.
-    for number, value in enumerate(json.loads(json.dumps([*given.objects], default=str))):
+    for number, value in enumerate(json.loads(json.dumps([*given.objects], default=plain))):
         if value is not None:
             _add(reading, Document(value, 0), source=Source(f"{names.objects}[{number}]", b""))
     for source in given.rendered:

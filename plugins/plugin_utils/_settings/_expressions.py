@@ -188,8 +188,11 @@ class Evaluator:
         """The value of a variable as the roles need it: converted to its type, or the default if it is empty."""
         value = self.evaluate(self._variables.get(name)).value
         if value == OMIT or known().means_default(name, value):
-            return self._render(self._with_defaults, _of_roles()[name])
-        return _variables.coerce(known().meant(name, value), spec=known().specs[name])
+            value = self._render(self._with_defaults, _of_roles()[name])
+            # A default may be another variable, which may have a unit.
+            if not isinstance(value, str) or "unit" not in known().type_of(name):
+                return value
+        return known().read(name, value)
 
     @staticmethod
     def _render(templar: Any, expression: Any) -> Any:

@@ -111,8 +111,11 @@ def _misplaced(settings: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     known = _expressions.known()
     for name, value in settings.items():
         if name not in known.specs:
-            meant = _variables.resembled(name, known=known)
-            yield f"settings has {show(name)}, which is no variable of quorate.kubernetes", meant and f"Did you mean {meant}?"
+            meant = _variables.suggest(name, known=known)
+            yield (
+                f"settings has {show(name)}, which is no variable of quorate.kubernetes",
+                f"Did you mean {meant}?" if meant else "Use variables of workers, such as workers_kubelet_config",
+            )
         elif name in NOT_FOR_POOLS or not OF_MACHINES.fullmatch(name):
             yield f"settings has {name}, which would have no effect there", NOT_FOR_POOLS.get(name, "Set it in group_vars/all.yml")
         elif problem := _empty_values.problem(name, value, spec=known.specs[name], is_literal=False):
@@ -142,4 +145,4 @@ def _values(machine: _expressions.Evaluator) -> tuple[dict[str, Any], dict[str, 
             if not any(fact in str(error) for fact in ("cluster_topology", "host_observation")):
                 unknown[name] = str(error)
     empty = {name for name, value in values.items() if value == _expressions.OMIT or _expressions.known().means_default(name, value)}
-    return {name: _expressions.known().meant(name, value) for name, value in values.items() if name not in empty}, unknown
+    return {name: value for name, value in values.items() if name not in empty}, unknown

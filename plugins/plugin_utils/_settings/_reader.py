@@ -10,19 +10,27 @@ import re
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _empty_values, _other_tools, _text_values, _variables
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _empty_values,
+    _other_tools,
+    _text_values,
+    _value_types,
+    _variables,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import (
     _expressions,
+    _scopes,
     _shadowing_facts,
     _ungathered_facts,
     _value_checks,
 )
 
 CLUSTER_PREFIX = "cluster_"  # variables of this prefix have one value for the whole cluster
+CONTROL_NODE = "localhost"  # it has the variables of the group all
 CONNECTIONS = ("ansible_host", "ansible_ssh_host")
 
 # Facts that are collected later. A variable that needs one cannot be computed yet, which is no error.
@@ -65,6 +73,7 @@ class _Host:
 
     values: dict[str, Any] = dataclasses.field(default_factory=dict)
     given: set[str] = dataclasses.field(default_factory=set)
+    results: dict[str, _expressions.Value] = dataclasses.field(default_factory=dict)
     converted: list[str] = dataclasses.field(default_factory=list)
     of_other_tools: dict[str, Any] = dataclasses.field(default_factory=dict)
     problems: list[tuple[str, str]] = dataclasses.field(default_factory=list)
@@ -96,38 +105,70 @@ class Reader:
         self._unneeded = unneeded
         # Hosts share the values of their groups. Each is kept with its result, so that its ID is not used again.
         self._seen: dict[int, tuple[Any, str, _expressions.Value | None]] = {}
+        self._usable: dict[tuple[str, int], tuple[Any, bool]] = {}
 
     def read(self, groups: Mapping[str, list[str]], *, variables: Mapping[str, Mapping[str, Any]], folder: str) -> Read:
         """Read the hosts of C(variables), which has what the inventory says about each. C(folder) is their C(inventory_dir)."""
         below, above = self._play()
-        found = {}
-        for name, own in variables.items():
-            raw = {variable: value for variable, value in {**own, **above}.items() if variable != "inventory_dir"}
-            context = {**below, **raw, "hostvars": self._hostvars, **({"inventory_dir": folder} if folder else {})}
-            found[name] = self._host(name, raw, context=context)
+        common = _ansible.raw_variables(self._hostvars, CONTROL_NODE)
+        written = {}
+        contexts = {}
+        for name, own in {CONTROL_NODE: common, **variables}.items():
+            written[name] = {variable: value for variable, value in {**own, **above}.items() if variable != "inventory_dir"}
+            contexts[name] = {**below, **written[name], "hostvars": self._hostvars, **({"inventory_dir": folder} if folder else {})}
+        found = {name: self._host(name, written[name], context=contexts[name]) for name in variables}
         checked = _variables.check({name: host.values for name, host in found.items()}, known=self._known)
+        for name, host in found.items():
+            self._plan_conversions(host, checked.values[name])
+        control_node = self._read_control_node(written[CONTROL_NODE], context=contexts[CONTROL_NODE])
         defaults = {name: self._known.default(name) for name in self._known.specs}
         problems = [Problem(what=what, remedy=remedy, hosts=(name,)) for name, host in found.items() for what, remedy in host.problems]
+        inventory = Inventory(
+            groups=groups,
+            variables=checked.values,
+            connections={name: host.connection for name, host in found.items()},
+            defaults={name: value for name, value in defaults.items() if name.startswith(CLUSTER_PREFIX)},
+            host_defaults={name: value for name, value in defaults.items() if not name.startswith(CLUSTER_PREFIX)},
+        )
+        warnings = [*self._doubt(checked.doubtful), *sorted({warning for host in found.values() for warning in host.warnings})]
+        if not self._again:
+            warnings += self._find_cut_values(common)
+            warnings += _scopes.find_ignored(inventory, written=written, common=written[CONTROL_NODE])
         return Read(
-            inventory=Inventory(
-                groups=groups,
-                variables=checked.values,
-                connections={name: host.connection for name, host in found.items()},
-                defaults={name: value for name, value in defaults.items() if name.startswith(CLUSTER_PREFIX)},
-                host_defaults={name: value for name, value in defaults.items() if not name.startswith(CLUSTER_PREFIX)},
-            ),
+            inventory=inventory,
             settings=_value_checks.Settings(
                 values=checked.values, given={name: host.given for name, host in found.items()}, known=self._known
             ),
-            converted={name: host.converted for name, host in found.items() if host.converted},
+            converted={name: host.converted for name, host in {CONTROL_NODE: control_node, **found}.items() if host.converted},
             of_other_tools={name: host.of_other_tools for name, host in found.items()},
             problems=[*problems, *checked.problems],
-            warnings=[*self._doubt(checked.doubtful), *sorted({warning for host in found.values() for warning in host.warnings})],
+            warnings=warnings,
         )
+
+    def _read_control_node(self, raw: Mapping[str, Any], *, context: Mapping[str, Any]) -> _Host:
+        """The plays that install timers need converted variables too. The other hosts report the mistakes in them."""
+        own = {name: value for name, value in raw.items() if _scopes.is_read_by_control_node(name)}
+        host = self._host(CONTROL_NODE, own, context=context)
+        checked = _variables.check({CONTROL_NODE: host.values}, known=self._known)
+        self._plan_conversions(host, checked.values[CONTROL_NODE])
+        return host
+
+    def _find_cut_values(self, variables: Mapping[str, Any]) -> Iterator[str]:
+        """Ansible ends the value of C(-e NAME=VALUE) at a space. It keeps the words without an equals sign in C(_raw_params)."""
+        extra = _ansible.extra_names(self._hostvars)
+        texts = [name for name in extra if name in self._known.specs and isinstance(variables.get(name), str)]
+        cut = [name for name in texts if self._known.type_of(name).get("type") == "list" and variables[name].endswith(",")]
+        if "_raw_params" in extra:
+            cut = cut or texts
+        if cut:
+            yield (
+                f"{' or '.join(cut)} may be cut off, because -e ends a value at a space. "
+                "Write a list like -e NAME=a,b, and a text with spaces like -e \"NAME='a b'\"."
+            )
 
     def _doubt(self, names: Collection[str]) -> Iterator[str]:
         if names:
-            similar = set(filter(None, (_variables.resembled(name, known=self._known) for name in names)))
+            similar = set(filter(None, (_variables.suggest(name, known=self._known) for name in names)))
             hint = f" It has {show_hosts(similar)}." if similar else ""
             yield f"quorate.kubernetes has no variable {show_hosts(names)}.{hint} Correct the name, or add it to {_variables.FOREIGN}."
 
@@ -190,23 +231,41 @@ class Reader:
         host.given.add(name)
         if (result := self._computed(host, name, raw, evaluator=evaluator, context=context)) is None:
             return
-        value = self._known.meant(name, result.value)
-        empty = value == _expressions.OMIT or self._known.means_default(name, result.value)
-        if empty:
+        host.results[name] = result
+        if result.value == _expressions.OMIT or self._known.means_default(name, result.value):
             host.given.remove(name)
         else:
-            host.values[name] = value
-        kind = self._known.specs[name].get("type")
-        text = isinstance(value, str) and kind in ("list", "dict", "bool")
-        if IN_TOPOLOGY.fullmatch(name) or not (empty or text or result.differs or value is not result.value):
-            return
-        if name not in SET_BY_PLAYBOOKS and name not in _ansible.extra_names(self._hostvars):
-            host.converted.append(name)
-        elif value is not result.value:
-            remedy = "Set it in the inventory" if value == "" else "Write whole numbers without a point, or use the filter int"
-            host.problems.append((f"{name} has to be converted for the roles, but cannot be, because {_why_fixed(name)}", remedy))
-        elif not self._roles_convert(name, result):
-            host.problems.append(_not_converted(name, empty=empty, differs=result.differs))
+            host.values[name] = result.value
+
+    def _plan_conversions(self, host: _Host, values: Mapping[str, Any]) -> None:
+        """Note the variables that have to be replaced for the roles. Refuse those that cannot be. C(values) are the valid ones."""
+        for name, result in host.results.items():
+            is_empty = name not in host.given
+            if IN_TOPOLOGY.fullmatch(name) or not (is_empty or name in values):
+                continue
+            spec = self._known.specs[name]
+            is_usable = is_empty or self._is_usable(name, result.value, values[name])
+            if name not in SET_BY_PLAYBOOKS and name not in _ansible.extra_names(self._hostvars):
+                is_text = isinstance(result.value, str) and spec.get("type") in ("list", "dict", "bool")
+                if is_empty or is_text or result.differs or not is_usable:
+                    host.converted.append(name)
+            elif is_empty:
+                # The filters of the roles make an empty list or mapping of it.
+                is_default = spec.get("type") in ("list", "dict") and spec.get("default") in ([], {})
+                if result.differs or result.value == _expressions.OMIT or not is_default:
+                    host.problems.append((f"{name} is empty, but cannot get its default, because {_why_fixed(name)}", f"Leave {name} out"))
+            elif result.differs:
+                what = f"{name} uses omit or the default of a role, but cannot be computed for the roles, because {_why_fixed(name)}"
+                host.problems.append((what, "Write the value out"))
+            elif not is_usable:
+                what = f"{name} has to be converted for the roles, but cannot be, because {_why_fixed(name)}"
+                host.problems.append((what, _show_converted(values[name], is_secret=bool(spec.get("no_log")))))
+
+    def _is_usable(self, name: str, written: Any, value: Any) -> bool:
+        key = (name, id(written))
+        if key not in self._usable:
+            self._usable[key] = (written, name in _value_types.STRUCTURES or _text_values.is_usable_as_written(written, value))
+        return self._usable[key][1]
 
     def _computed(
         self, host: _Host, name: str, raw: Any, *, evaluator: _expressions.Evaluator, context: Mapping[str, Any]
@@ -235,15 +294,6 @@ class Reader:
                 f"{name} asks for {', '.join(facts)}, but the playbooks gather no facts. So it has the value for a host without them. Write it out."
             )
         return result
-
-    def _roles_convert(self, name: str, result: _expressions.Value) -> bool:
-        """Whether the roles read a value correctly that cannot be replaced for them. They parse lists and mappings with filters."""
-        kind = self._known.specs[name].get("type")
-        if result.differs or result.value == _expressions.OMIT:
-            return False
-        if self._known.means_default(name, result.value):
-            return kind in ("list", "dict") and self._known.default(name) in ([], {})
-        return kind != "bool" or _text_values.is_truth(result.value)
 
     def _size_problem(self, value: Any) -> str:
         return self._look_at(value)[1]
@@ -294,10 +344,7 @@ def _why_fixed(name: str) -> str:
     return "playbooks set it too" if name in SET_BY_PLAYBOOKS else "it was passed with -e, which overrides every other value"
 
 
-def _not_converted(name: str, *, empty: bool, differs: bool) -> tuple[str, str]:
-    why = _why_fixed(name)
-    if empty:
-        return f"{name} is empty, but cannot get its default, because {why}", f"Leave {name} out"
-    if differs:
-        return f"{name} uses omit or the default of a role, but cannot be computed for the roles, because {why}", "Write the value out"
-    return f"{name} is a text that roles would misread, and cannot be converted, because {why}", "Write true or false"
+def _show_converted(value: Any, *, is_secret: bool) -> str:
+    if isinstance(value, Mapping):
+        return "Write whole numbers without a point, or use the filter int"
+    return "Set it in the inventory" if is_secret or value == "" else f"Write it as {show(value)}"

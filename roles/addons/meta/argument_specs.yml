@@ -214,7 +214,7 @@ argument_specs:
         default: {}
       addons_ingress_flags:
         description:
-          - More flags of Traefik, in lower case and without the dashes, such as C(accesslog). They replace flags of the same name, and V(null) removes one.
+          - More flags of Traefik, such as C(accesslog). Their case does not matter. They replace flags of the same name, and V(null) removes one.
         type: dict
         default: {}
       addons_ingress_image:

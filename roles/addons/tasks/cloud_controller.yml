@@ -4,7 +4,7 @@
     server: "https://127.0.0.1:{{ cluster_topology.api.port }}"
     pki_directory: "{{ addons_pki_directory }}"
     pki_passphrase: "{{ addons_pki_passphrase }}"
-    objects: "{{ addons_cloud_objects | quorate.kubernetes.as_list }}"
+    objects: "{{ addons_cloud_objects | quorate.kubernetes.as_declared('addons_cloud_objects') }}"
     text: "{{ addons_cloud_text }}"
     files: "{{ addons_cloud_files | quorate.kubernetes.as_list }}"
     relative_to: "{{ inventory_dir | default(none) }}"

@@ -27,7 +27,8 @@ node_components: >-
 
 # They have no definition in a role. See "Add a component" in docs/architecture.md.
 node_standalone_components: >-
-  {{ __node_kinds | quorate.kubernetes.standalone_components(ansible_facts.host_observation.components, node_unit_templates | quorate.kubernetes.as_mapping,
+  {{ __node_kinds | quorate.kubernetes.standalone_components(ansible_facts.host_observation.components,
+  node_unit_templates | quorate.kubernetes.as_declared('node_unit_templates'),
   server=cluster_topology.api.local, timeout=workers_ready_timeout | default(120)) }}
 
 # Only where the kernel loads modules at all.

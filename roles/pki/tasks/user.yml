@@ -16,7 +16,7 @@
   quorate.kubernetes.kubeconfig:
     path: "{{ __pki_user_kubeconfig }}"
     common_name: "{{ pki_user }}"
-    organizations: "{{ [pki_user_groups] | flatten | map('split', ',') | flatten | map('trim') | select }}"
+    organizations: "{{ pki_user_groups | quorate.kubernetes.as_declared('pki_user_groups') }}"
     server: "{{ cluster_topology.api.endpoint }}"
     cluster_name: "{{ cluster_topology.name }}"
     days: "{{ pki_user_days }}"

@@ -1,6 +1,6 @@
 ---
-__remove_hosts: "{{ [remove_hosts] | flatten | map('split', ',') | flatten | map('trim') | select | unique }}"
-__remove_members: "{{ [remove_members] | flatten | map('split', ',') | flatten | map('trim') | select | unique }}"
+__remove_hosts: "{{ remove_hosts | quorate.kubernetes.as_declared('remove_hosts') | unique }}"
+__remove_members: "{{ remove_members | quorate.kubernetes.as_declared('remove_members') | unique }}"
 
 # The module topology reads the groups leaving and leaving_etcd.
 remove_group: "{{ 'leaving' if inventory_hostname in __remove_hosts else 'leaving_etcd' if inventory_hostname in __remove_members else 'staying' }}"

@@ -4,7 +4,7 @@
     snapshot: "{{ __restore_name }}"
     state: "{{ __restore_wanted }}"
     older_keys: "{{ restore_older_keys }}"
-    lost_keys: "{{ [restore_lost_keys] | flatten | map('split', ',') | flatten | map('trim') | select | list }}"
+    lost_keys: "{{ restore_lost_keys | quorate.kubernetes.as_declared('restore_lost_keys') }}"
     snapshot_directory: "{{ __restore_snapshots }}"
     archive_directory: "{{ pki_archive_directory | default(cluster_topology.directory ~ '/snapshots') }}"
     archive_passphrase: "{{ pki_archive_passphrase | default(pki_passphrase | default('')) }}"

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _answer
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _variables
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _value_reader
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
@@ -63,10 +63,7 @@ def read_variable(variables: Mapping[str, Any], name: str) -> Any:
     value = plain(variables.get(name))
     if value is None or known.means_default(name, value):
         return known.default(name)
-    try:
-        typed_value = _variables.coerce(value, spec=known.specs[name])
-    except _variables.VariableError as error:
-        raise _variables.VariableError(f"{name}{error}. Correct it.") from None
+    typed_value = _value_reader.read(value, known.type_of(name), place=name)
     return json.loads(json.dumps(typed_value))
 
 

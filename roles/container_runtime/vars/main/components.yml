@@ -22,9 +22,9 @@ __container_runtime_other: "{{ __container_runtime_crio if container_runtime_nam
 
 __container_runtime_common: "{{ container_runtime_name | quorate.kubernetes.container_runtime(**__container_runtime_options) }}"
 __container_runtime_options:
-  registries: "{{ container_runtime_registries | quorate.kubernetes.as_mapping }}"
-  proxy: "{{ container_runtime_proxy | quorate.kubernetes.as_mapping }}"
-  classes: "{{ container_runtime_classes | quorate.kubernetes.as_mapping }}"
+  registries: "{{ container_runtime_registries | quorate.kubernetes.as_declared('container_runtime_registries') }}"
+  proxy: "{{ container_runtime_proxy | quorate.kubernetes.as_declared('container_runtime_proxy') }}"
+  classes: "{{ container_runtime_classes | quorate.kubernetes.as_declared('container_runtime_classes') }}"
 
 __container_runtime_image_source: >-
   {{ artifacts_images

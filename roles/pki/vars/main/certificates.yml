@@ -179,7 +179,7 @@ __pki_table: "{{ __pki_certificates | quorate.kubernetes.standalone_certificates
 
 __pki_kinds: "{{ __pki_self.kinds + (cluster_topology.network.pki_kinds if 'node' in __pki_self.kinds else []) }}"
 __pki_own_certificates: "{{ __pki_kinds | select('in', __pki_table) | map('extract', __pki_table) | flatten(levels=1) }}"
-__pki_renew: "{{ [pki_renew] | flatten | map('split', ',') | flatten | map('trim') | select }}"
+__pki_renew: "{{ pki_renew | quorate.kubernetes.as_declared('pki_renew') }}"
 __pki_defaults:
   days: "{{ pki_certificate_days }}"
   key_type: "{{ pki_key_type }}"

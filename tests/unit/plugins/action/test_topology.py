@@ -289,7 +289,8 @@ def test_docker_is_refused_with_a_version_that_is_only_tried(playbook: Playbook)
 
 def test_unknown_hook_is_refused(playbook: Playbook) -> None:
     run = playbook.run({**GOOD, "all": {"vars": {"cluster_hooks": {"before_drian": "/x.yml"}}}})
-    assert_refused(run, 'all hosts: cluster_hooks has an unknown key "before_drian"; did you mean before_drain?')
+    assert_refused(run, 'all hosts: cluster_hooks has an unknown key "before_drian"')
+    assert "Did you mean before_drain?" in run.output
 
 
 def test_wrong_passphrase_and_key_are_refused(playbook: Playbook, tmp_path: Path) -> None:
@@ -532,6 +533,31 @@ def test_roles_read_the_text_of_extra_variables(playbook: Playbook) -> None:
     run = playbook.run(GOOD, *(f"--extra-vars={name}='{value}'" for name, value in AS_TEXT.items()), playbook=RENDERED)
     assert run.code == 0, run.output
     assert_converted(run.topologies["m1"])
+
+
+def test_roles_get_other_spellings_converted(playbook: Playbook, tmp_path: Path) -> None:
+    written = "etcd_ready_timeout=2m\netcd_data_directory=/srv/etcd/\netcd_compact=Never\nheal_every=1m\n"
+    files = {
+        "inventory/hosts": f"{INI}[all:vars]\n{written}[workers:vars]\naddons_headlamp=true\n",
+        "inventory/group_vars/all.yml": "masters_scheduler_flags: {v: 1}\npki_backup_unit: '{{ inventory_hostname }}'",
+        "inventory/group_vars/masters.yml": "masters_scheduler_flags: {v: 2}",
+    }
+    shown = {
+        "etcd": "[etcd_ready_timeout | int, etcd_data_directory, etcd_compact]",
+        "timer": "hostvars.localhost.heal_every | int",
+        "renew": "__pki_renew",
+    }
+    extra = ("-e", "pki_renew=[etcd,kubelet]", "-e", "diagnose_hosts=m1, w1")
+    run = playbook.run(write(tmp_path, files), *extra, playbook=showing(shown, roles=["pki"]))
+    assert run.code == 0, run.output
+    assert run.topologies["m1"] == {"etcd": [120, "/srv/etcd", "never"], "timer": 60, "renew": ["etcd", "kubelet"]}
+    assert set(re.findall(r"WARNING\]: ([a-z]+_\w+)", run.output)) == {"addons_headlamp", "diagnose_hosts"}
+
+
+def test_extra_variable_that_roles_would_misread_is_refused_with_its_form(playbook: Playbook) -> None:
+    run = playbook.run(GOOD, "-e", "etcd_ready_timeout=2m masters_ready_timeout=120 node_clock_skew=2")
+    assert_refused(run, "all hosts: etcd_ready_timeout has to be converted")
+    assert "Write it as 120" in run.output
 
 
 def test_every_empty_variable_has_its_default_in_the_roles(playbook: Playbook) -> None:

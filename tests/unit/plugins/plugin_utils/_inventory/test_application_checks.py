@@ -6,8 +6,9 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _application_checks, _topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._application_checks import ADDRESSES, DIRECTORY
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from tests.unit.plugins.plugin_utils._inventory.test_network_checks import DUAL
 from tests.unit.plugins.plugin_utils._inventory.test_topology import inventory
 from tests.unit.roles.test_addons import load, templar
@@ -86,3 +87,14 @@ def test_volumes_are_in_no_directory_that_reset_deletes():
     paths = templar().template(load("reset/defaults/main.yml")["reset_runtime_directories"])
     assert "/var/lib/kubelet" in paths
     assert [path for path in paths if not problems(addons_storage=True, **{DIRECTORY: f"{path}/volumes"})] == []
+
+
+@pytest.mark.parametrize(("ranges", "count"), [(["192.0.2.240-192.0.2.249"], 1), (["192.0.2.240/28"], 0), ([], 0)])
+def test_fixed_address_outside_the_ranges_is_a_warning(ranges, count):
+    variables = {
+        "addons_ingress": True,
+        "addons_load_balancer_addresses": ranges,
+        "addons_ingress_service_annotations": {"metallb.io/loadBalancerIPs": "192.0.2.250"},
+    }
+    found = _application_checks.warnings(Inventory({"masters": ["m1"]}, {"m1": variables}, {}, {}))
+    assert ["192.0.2.250" in warning for warning in found] == [True] * count

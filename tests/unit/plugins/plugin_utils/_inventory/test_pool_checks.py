@@ -5,14 +5,16 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import Pool
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _pool_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _pool_checks, _variables
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 from tests.defaults import DEFAULTS
 
 VALID = {"network": "10.0.1.0/24", "maximum": 3}
 
 
 def inventory(pools, **variables):
+    pools = _expressions.known().read("cluster_pools", pools)
     return Inventory({"masters": ["Node_1"]}, {"Node_1": {"cluster_pools": pools, **variables}}, {}, DEFAULTS)
 
 
@@ -26,12 +28,13 @@ def test_text_and_empty_values_are_read_as_everywhere():
     ("pools", "words"),
     [
         ({"Web": VALID}, "its name is not"),
+        ({"a" * 48: VALID}, "at most 49"),
         ({"web": None}, "has no network"),
         ({"web": "big"}, "a mapping"),
-        ({"web": {**VALID, "maximun": 3}}, "did you mean maximum?"),
-        ({"web": {**VALID, "maximum": None}}, "has no value"),
+        ({"web": {"network": "10.0.1.0/24", "maximun": 3}}, "Did you mean maximum?"),
+        ({"web": {**VALID, "maximum": None}}, "has no maximum"),
         ({"web": {**VALID, "maximum": -1}}, "a number from 0 on"),
-        ({"web": {**VALID, "network": ""}}, "is no IPv4 network"),
+        ({"web": {**VALID, "network": ""}}, "has no network"),
         ({"web": {**VALID, "network": "10.0.1.5/24"}}, "is no IPv4 network"),
         ({"web": {**VALID, "network": "10.244.8.0/24"}}, "overlaps cluster_pod_network"),
         ({"web": {**VALID, "names": "web-')"}}, "digits, dots, dashes and *"),
@@ -43,8 +46,10 @@ def test_text_and_empty_values_are_read_as_everywhere():
     ],
 )
 def test_each_mistake_is_one_problem(pools, words):
-    [problem] = _pool_checks.problems(inventory(pools))
-    assert words in problem.what
+    checked = _variables.check({"Node_1": {"cluster_pools": pools}}, known=_expressions.known())
+    [problem] = checked.problems or _pool_checks.problems(inventory(pools))
+    assert problem.remedy
+    assert words in f"{problem.what}. {problem.remedy}"
 
 
 def test_pools_need_the_default_store_of_flannel():

@@ -45,6 +45,7 @@ CASES: dict[str, tuple[list[Any], list[Any]]] = {
     "addons_ingress_flags": ([{"log.level": "DEBUG", "ping": None}], [{"--ping": True}, {"accessLog": True}, {"log": {"level": "INFO"}}]),
     "addons_ingress_replicas": ([1, 3], [0]),
     "addons_metrics_server_replicas": ([1, 3], [0, -1]),
+    "artifacts_accept_unpinned": ([[], ["flannel", "runc=1.5.4"]], [["true"], ["all"]]),
     "bundle_architectures": ([["amd64"], ["amd64", "arm64"]], [[]]),
     "bundle_control_architecture": (["", "arm64"], ["x86_64"]),
     "bundle_images": (

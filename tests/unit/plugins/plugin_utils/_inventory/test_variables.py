@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _variables
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values, _value_reader, _variables
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 KNOWN = _variables.declared(
@@ -55,8 +55,8 @@ KNOWN = _variables.declared(
         pytest.param({"type": "list", "elements": "str", "choices": ["a", "b"]}, ["b", "a"], ["b", "a"], id="choices"),
     ],
 )
-def test_coerce(spec: dict[str, Any], value: Any, result: Any) -> None:
-    assert _variables.coerce(value, spec=spec) == result
+def test_valid_values(spec: dict[str, Any], value: Any, result: Any) -> None:
+    assert _value_reader.read(value, spec, place="") == result
 
 
 @pytest.mark.parametrize(
@@ -75,17 +75,15 @@ def test_coerce(spec: dict[str, Any], value: Any, result: Any) -> None:
         pytest.param(
             {"type": "list"},
             "[a,",
-            ' is "[a,", but a list is needed, such as [a, b]. With -e, quote a value that has spaces',
+            ' is "[a,", but a list is needed',
             id="half a list",
         ),
         pytest.param({"type": "list"}, "[" * 70 + "]" * 70, " is nested more than 64 levels deep", id="deep text"),
         pytest.param({"type": "list", "elements": "int"}, [1, "b"], '[1] is "b", but a whole number is needed', id="element"),
         pytest.param({"type": "list", "elements": "str"}, [None], "[0] has no value (null)", id="null in a list"),
         pytest.param({"type": "dict"}, ["a"], ' is ["a"], but a mapping of names to values is needed', id="list as mapping"),
-        pytest.param({"type": "dict", "options": {"mode": {}}}, {"moed": 1}, ' has an unknown key "moed"; did you mean mode?', id="key"),
-        pytest.param(
-            {"type": "dict", "options": {"mode": {}}}, {"colour": 1}, ' has an unknown key "colour"; known are mode', id="unknown key"
-        ),
+        pytest.param({"type": "dict", "options": {"mode": {}}}, {"moed": 1}, ' has an unknown key "moed"', id="key"),
+        pytest.param({"type": "dict", "options": {"mode": {}}}, {"colour": 1}, ' has an unknown key "colour"', id="unknown key"),
         pytest.param({"type": "dict", "options": {"a": {"type": "int"}}}, {"a": []}, ".a is [], but a whole number is needed", id="nested"),
         pytest.param({"type": "dict", "options": {"a": {"required": True}, "b": {}}}, {"b": 1}, " has no a", id="missing key"),
         pytest.param(
@@ -95,7 +93,9 @@ def test_coerce(spec: dict[str, Any], value: Any, result: Any) -> None:
             id="nested in a list",
         ),
         pytest.param({"type": "str", "choices": ["a", "b"]}, "c", ' is "c", but only a, b are possible', id="choice"),
-        pytest.param({"type": "list", "elements": "str", "choices": ["a"]}, ["a", "c"], ' is "c", but only a are possible', id="choices"),
+        pytest.param(
+            {"type": "list", "elements": "str", "choices": ["a"]}, ["a", "c"], '[1] is "c", but only a are possible', id="choices"
+        ),
         pytest.param({"type": "int", "no_log": True}, "hush", " is (secret), but a whole number is needed", id="secret"),
         pytest.param(
             {"type": "list", "elements": "int", "no_log": True}, ["hush"], "[0] is (secret), but a whole number is needed", id="secrets"
@@ -103,9 +103,9 @@ def test_coerce(spec: dict[str, Any], value: Any, result: Any) -> None:
     ],
 )
 def test_invalid_values(spec: dict[str, Any], value: Any, reason: str) -> None:
-    with pytest.raises(_variables.VariableError) as caught:
-        _variables.coerce(value, spec=spec)
-    assert str(caught.value) == reason
+    with pytest.raises(_value_reader.VariableError) as caught:
+        _value_reader.read(value, spec, place="")
+    assert [problem.what for problem in caught.value.problems] == [reason]
 
 
 @pytest.mark.parametrize(
@@ -244,16 +244,15 @@ def test_name_of_a_company_is_no_error(names: str, *, is_error: bool) -> None:
 
 
 def test_truth_value_for_a_choice_is_answered_with_the_choices() -> None:
-    with pytest.raises(_variables.VariableError, match="is true, but only auto, enforce"):
-        _variables.coerce(True, spec=_expressions.known().specs["cluster_network_policy"])
+    with pytest.raises(_value_reader.VariableError, match="is true, but only auto, enforce"):
+        _expressions.known().read("cluster_network_policy", True)
 
 
 @pytest.mark.parametrize(
     ("name", "value", "meant"),
     [
         ("etcd_quota_bytes", 2**33 / 2, 2**32),
-        ("etcd_quota_bytes", "800.0", "800"),
-        ("etcd_quota_bytes", 1.5, 1.5),
+        ("etcd_quota_bytes", "800.0", 800),
         ("node_sysctls", {"a": 1024.0, "b": "1.0"}, {"a": 1024, "b": "1.0"}),
         ("container_runtime_config", {"a": [{"b": 3.0, "c": 0.5, "d": True}]}, {"a": [{"b": 3, "c": 0.5, "d": True}]}),
         # It works, and another file would restart kubelet.
@@ -263,5 +262,23 @@ def test_truth_value_for_a_choice_is_answered_with_the_choices() -> None:
     ],
 )
 def test_value_for_the_roles(name: str, value: Any, meant: Any) -> None:
-    found = _expressions.known().meant(name, value)
-    assert (repr(found), found is value) == (repr(meant), repr(meant) == repr(value))
+    found = _expressions.known().read(name, value)
+    assert (repr(found), _text_values.is_usable_as_written(value, found)) == (repr(meant), repr(meant) == repr(value))
+
+
+@pytest.mark.parametrize(
+    ("name", "meant"),
+    [
+        ("addons_load_balancer", "addons_load_balancer_addresses"),
+        ("addons_metallb_enabled", "addons_load_balancer_addresses"),
+        ("addons_ingress_enabled", "addons_ingress"),
+        ("addons_helm_charts", "addons_extra"),
+        ("addons_storage_path", "addons_storage_directory"),
+        ("masters_apiserver_extra_args", "masters_api_server_flags"),
+        ("workers_labels", "node_labels"),
+        ("cluster_vip", "cluster_api_virtual_address"),
+        ("monitoring_team", ""),
+    ],
+)
+def test_suggestion_follows_the_words(name: str, meant: str) -> None:
+    assert _variables.suggest(name, known=_expressions.known()) == meant

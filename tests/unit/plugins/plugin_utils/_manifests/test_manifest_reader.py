@@ -107,6 +107,7 @@ BOMB = "[&a0 [x, x, x, x, x, x, x, x, x, x], " + ", ".join(f"&a{n + 1} [{f'*a{n}
         pytest.param('{"kind": "List", "items": [1]}', "line 1, items[0]: this is a single value", id="item of JSON"),
         pytest.param(SECRET + "  labels:\n    a: b\n    v: 1.0\n", 'line 7: Secret "a": the value of "v" in its labels', id="label"),
         pytest.param("kind: Kustomization\nresources: []", "line 1: a Kustomization is no object", id="Kustomization"),
+        pytest.param("resources: [a.yaml]", "line 1: a Kustomization is no object", id="Kustomization without kind"),
         pytest.param("/srv/inventory/../manifests\n", "text: this looks like a path", id="path"),
         pytest.param(thing(BOMB), "line 4: the aliases stand for more than 1,000,000 items", id="aliases"),
         pytest.param(thing(f"[&a {'x' * 2**20}{', *a' * 40}]"), "line 4: the aliases stand for more", id="aliases of a long text"),
