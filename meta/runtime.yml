@@ -57,6 +57,7 @@ action_groups:
     - manifests
     - node
     - nodes_info
+    - package_locks_info
     - package_repository
     - pin
     - pki_archive
@@ -115,6 +116,7 @@ plugin_routing:
     flannel_network: {action_plugin: quorate.kubernetes.host_module}
     history_info: {action_plugin: quorate.kubernetes.host_module}
     host_reset: {action_plugin: quorate.kubernetes.host_module}
+    package_locks_info: {action_plugin: quorate.kubernetes.host_module}
     served_certificates: {action_plugin: quorate.kubernetes.host_module}
     timer: {action_plugin: quorate.kubernetes.host_module}
     timer_check: {action_plugin: quorate.kubernetes.host_module}

@@ -16,6 +16,7 @@ major_changes:
   - Network - a new cluster uses nftables and enforces NetworkPolicies if its kernels support that. A mirror needs the package ``kube_network_policies``.
   - Applications - local volumes, LoadBalancer addresses, Gateway API and Ingress are built in. The inventory can name your own add-ons and Helm charts.
   - Hosts - playbooks add, reboot, remove, expel and reset hosts, and replace dead etcd members.
+  - Automatic updates - needrestart restarts no component. ``status`` names those with replaced libraries, and ``reboot`` reboots their hosts.
   - Upgrades - a cluster keeps its versions until you run ``upgrade``. ``pin`` adds the checksums of a new version.
   - Certificates - playbooks renew certificates, and rotate CAs and keys.
   - Backups - ``backup`` saves etcd and the keys, also to a bucket. ``drill`` tests a backup, and ``restore`` restores it. New clusters save daily snapshots.

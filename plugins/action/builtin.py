@@ -6,10 +6,11 @@
 from __future__ import annotations
 
 import dataclasses
+from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base, _executions, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _executions, _host_action, _package_action
 
 WITH_ACTION = ("command", "copy", "package", "reboot", "wait_for_connection")
 WITHOUT_ACTION = ("file", "lineinfile", "ping", "slurp", "systemd_service")
@@ -20,13 +21,18 @@ ARGUMENT_SPEC: dict[str, Any] = {
 }
 
 
-class ActionModule(_base.Action):
+class ActionModule(_package_action.PackageAction):
     """Run the action that Ansible would run for the module."""
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         given = _arguments.validate(self, ARGUMENT_SPEC)
-        module = f"ansible.builtin.{given['module']}"
         self.notes.task = dataclasses.replace(self.notes.task, module=given["module"])
+        if given["module"] == "package":
+            return self.run_when_unlocked(lambda: self._run_builtin(given, task_vars), task_vars)
+        return self._run_builtin(given, task_vars)
+
+    def _run_builtin(self, given: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        module = f"ansible.builtin.{given['module']}"
         plugin = module if given["module"] in WITH_ACTION else "ansible.builtin.normal"
         action = _ansible.other_action(self, plugin, module=module, arguments=given["arguments"])
         for kind in (_executions.MODULE, _executions.COMMAND):

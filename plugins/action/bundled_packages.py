@@ -20,7 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observati
 from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import printable
 from ansible_collections.quorate.kubernetes.plugins.modules.bundled_packages import ARGUMENT_SPEC
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base, _package_action
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _packages
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._unpacked import Bundle
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
@@ -42,7 +42,7 @@ def choose(found: Sequence[_packages.Repository], observation: Observation, *, n
     )
 
 
-class ActionModule(_host_action.HostAction):
+class ActionModule(_package_action.PackageAction):
     """Let the host plan with the index. Send packages only for a real installation."""
 
     ERRORS = (ArtifactError,)
@@ -60,7 +60,12 @@ class ActionModule(_host_action.HostAction):
         repository = choose(found, _observation.current(task_vars), names=names)
         index = {name: base64.b64encode(read(repository.in_bundle(name))).decode() for name in repository.index}
         arguments = {"manager": repository.manager, "names": names, "index": index}
-        answer = self._execute_module(MODULE, module_args={**arguments, "state": "checked"}, task_vars=task_vars)
+
+        def run_module(**options: str) -> dict[str, Any]:
+            return self._execute_module(MODULE, module_args={**arguments, **options}, task_vars=task_vars)
+
+        # The plan waits too, because dependencies look broken in the middle of an update.
+        answer = self.run_when_unlocked(lambda: run_module(state="checked"), task_vars)
         if answer.get("failed"):
             raise _base.Refused(
                 f"This host cannot install {', '.join(names)} from the packages for {repository} in the bundle. {_reason(answer)}\n"
@@ -72,7 +77,8 @@ class ActionModule(_host_action.HostAction):
         files = {file: str(bundle.verified(repository.in_bundle(file))) for file in chosen.values()}
         changed = bool(files) and given["state"] == "present"
         if changed and not self._task.check_mode:
-            answer = self._execute_module(MODULE, module_args={**arguments, "archive": self._send_archive(files)}, task_vars=task_vars)
+            archive = self._send_archive(files)
+            answer = self.run_when_unlocked(lambda: run_module(archive=archive), task_vars)
             if answer.get("failed"):
                 raise _base.Refused(f"Installing {', '.join(names)} from the bundle failed. {_reason(answer)}")
         plan = [printable(str(line)) for line in answer.get("plan") or ()]

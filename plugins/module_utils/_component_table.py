@@ -494,6 +494,11 @@ def tables() -> dict[str, str]:
     return {component.name: component.table for component in components() if component.table}
 
 
+def with_packet_rules() -> list[str]:
+    """Names of the components that write rules of the packet filter."""
+    return ["kube-proxy", *of_pod_network(), *tables()]
+
+
 def local_metrics(kinds: Collection[str], *, balanced: bool) -> dict[str, str]:
     """URL of the metrics of each component that serves them on the loopback address of a host of these kinds.
 

@@ -301,6 +301,7 @@ class Sections(TypedDict, total=False):
     outdated_pods: dict[
         str, list[str]
     ]  # only on nodes: what pods "still" do that only new pods end, each with the pods whose names are known
+    apparmor_denies_signals: list[str]  # profiles of container runtimes; only if there are any
     overrides: dict[str, Overrides]  # by component; only if there are any
     runtime_damage: dict[str, str]  # the line of its journal, for each container runtime with damaged data; only if there is one
     restarts: dict[str, Restart]  # what this run has restarted

@@ -13,6 +13,7 @@ author: quorate.kubernetes contributors (@quorate)
 description:
   - A compromised host can add facts to the result of any module, and by default Ansible makes each fact a variable that wins over the inventory.
   - This module runs a module of C(ansible.builtin) with its action plugin, and returns its result without facts.
+  - Before V(package), it waits until no other process holds a lock of the package manager.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action

@@ -282,6 +282,11 @@ ansible_facts:
           returned: on nodes
           type: dict
           sample: {use runc 1.5.1 instead of 1.5.2: [shop/web-0]}
+        apparmor_denies_signals:
+          description: Internal. The AppArmor profiles under which the processes of a container cannot signal each other.
+          returned: if there are any
+          type: list
+          elements: str
         dns:
           description:
             - Internal. The DNS servers of pods, and whether they answer the host and its pods.
@@ -375,7 +380,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe as _components_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _observe as _etcd_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities, _files, _host, _platform, _system
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities, _apparmor, _files, _host, _platform, _system
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _network_observe, _pod_network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _observe as _kubernetes_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _observe as _pki_observe
@@ -442,7 +447,7 @@ def observe(params: dict[str, Any]) -> Report:
         "pod_network": pod_network,
         "objects": _kubernetes_observe.objects(params["objects_server"]),
         "etcd": _etcd_observe.observe(params["etcd_directory"], params["etcd_log_directory"], params["etcd_snapshot_directory"], used=used),
-        "reboot": _reboot_observe.observe() if params["reboot"] else None,
+        "reboot": _reboot_observe.observe(components=records) if params["reboot"] else None,
         "space": {path: _files.free_bytes(path) for path in ("/opt", "/var/lib", "/etc")},
         "certificates": _pki_observe.observe_certificates(digests),
         "artifacts": artifacts,
@@ -461,6 +466,8 @@ def observe(params: dict[str, Any]) -> Report:
         observation["overrides"] = overrides
     if "kubelet" in records:
         observation["outdated_pods"] = _outdated_pods.observe(params["runtime_versions"])
+        if profiles := _apparmor.find_profiles_denying_signals():
+            observation["apparmor_denies_signals"] = profiles
     if damage := _runtime_damage.observe(installed.components):
         observation["runtime_damage"] = damage
     if params["probe_dns"] and "kubelet" in records and (dns := _pod_dns.observe(expected=params["probe_dns"])):

@@ -396,7 +396,7 @@ def test_modules_do_not_use_ansible_module(path: Path) -> None:
 def test_actions_run_modules_through_one_class(path: Path) -> None:
     """HostAction writes no secret to a disk, and drops facts that a host may not set."""
     text = path.read_text(encoding="utf-8")
-    assert "_execute_module" not in text or "HostAction" in text or "ApiAction" in text
+    assert "_execute_module" not in text or any(name in text for name in ("HostAction", "ApiAction", "PackageAction"))
 
 
 def test_no_module_of_ansible_brings_facts_from_a_host() -> None:

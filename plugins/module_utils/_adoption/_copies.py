@@ -18,14 +18,17 @@ DIRECTORY = f"{_model.DIRECTORY}/files"
 
 SHARED = (
     "/etc/NetworkManager/conf.d",
+    "/etc/apparmor.d/abstractions/base.d",
     "/etc/cni/net.d",
     "/etc/containerd",
     "/etc/etcd/pki",
     *(f"/etc/kubernetes/pki/{name}.crt" for name in ("ca", "ca-chain", "etcd-ca", "front-proxy-ca")),
     *(f"/etc/kubernetes/{one.name}" for one in _component_table.components() if one.role != "etcd"),
     "/etc/modules-load.d",
+    "/etc/needrestart/conf.d",
     "/etc/sysctl.d",
     "/etc/systemd/journald.conf.d",
+    "/etc/systemd/networkd.conf.d",
     UNIT_DIRECTORY,
 )
 """Where the roles may write over a file that exists."""

@@ -14,6 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption impor
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _drift, _observe, _unit_file
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import UNIT_DIRECTORY, Component
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _locks
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_apply, _reset_plan
 
 PACKAGES = ("containerd", "containerd.io", "kubeadm", "kubelet")
@@ -29,7 +30,7 @@ def unheld_packages() -> list[str]:
 
 def mark(verb: str, packages: Sequence[str]) -> Iterator[_model.Step]:
     if packages:
-        yield _model.step(f"{verb} the packages {', '.join(packages)}", _host.run, ["apt-mark", verb, *packages])
+        yield _model.step(f"{verb} the packages {', '.join(packages)}", _locks.run, ["apt-mark", verb, *packages])
 
 
 def _text(path: str) -> str:

@@ -10,6 +10,7 @@ import os
 import platform
 import re
 import time
+from collections.abc import Collection
 from typing import TYPE_CHECKING
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _processes
@@ -23,17 +24,37 @@ RECORD = f"{_files.STATE_DIRECTORY}/reboot"
 UPDATED_PACKAGE = re.compile(r"^ +\* (\S+)$", re.MULTILINE)
 KERNEL = "/boot/vmlinuz-"
 
+SYSTEM_CODE = re.compile(r"(/usr)?/(s?bin/[^/]+|lib(64)?/.+\.so[.\d]*)")
+"""Binaries and libraries of the distribution. The playbook site looks after the binaries of the collection."""
 
-def observe(root: str = "") -> Reboot:
-    """The section C(reboot) of an observation. The paths are below `root`."""
+
+def observe(root: str = "", *, components: Collection[str] = ()) -> Reboot:
+    """The section C(reboot) of an observation, for a host with these components. The paths are below `root`."""
     packages = _packages_of_debian(root) or _packages_of_dnf()
     reasons = [f"updated packages need it: {', '.join(packages)}"] if packages else []
     reasons += [f"kernel {kernel} was installed after the last boot" for kernel in _new_kernels(root)]
     if not reasons and os.path.exists(f"{root}/run/reboot-required"):
         reasons = ["/run/reboot-required exists"]
+    reasons += _find_replaced_code(components)
     boot = _processes.boot_id()
     recorded = (_files.read_file(f"{root}{RECORD}") or b"").decode("utf-8", "replace").strip()
     return {"reasons": reasons, "planned": recorded == boot, "rebooted": recorded not in ("", boot), "boot": boot}
+
+
+def _find_replaced_code(components: Collection[str]) -> list[str]:
+    """A reason if processes of components run code that an update has replaced. needrestart leaves them alone."""
+    outdated = set()
+    files = set()
+    for pid in _processes.every():
+        service = _processes.service(pid)
+        if service not in components:
+            continue
+        for path in filter(SYSTEM_CODE.fullmatch, _processes.deleted_code(pid)):
+            outdated.add(service)
+            files.add(os.path.basename(path))
+    if not outdated:
+        return []
+    return [f"processes of {', '.join(sorted(outdated))} still use the replaced {', '.join(sorted(files))}"]
 
 
 def _packages_of_debian(root: str) -> list[str]:

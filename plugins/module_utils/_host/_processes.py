@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import os
+import re
 import time
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
@@ -43,6 +44,33 @@ def program(pid: int) -> str:
     """Path of the program that a process runs, even if that file was deleted; empty if the process has ended."""
     try:
         return os.readlink(f"/proc/{pid}/exe").removesuffix(" (deleted)")
+    except OSError:
+        return ""
+
+
+def name(pid: int) -> str:
+    """The first 15 characters of the name of its program or script; empty if the process has ended."""
+    return _read(pid, "comm").strip()
+
+
+def service(pid: int) -> str:
+    """The systemd service that a process belongs to, without C(.service); empty if there is none."""
+    # A pod may run a systemd with services of its own. These are below a scope.
+    match = re.search(r"(?m):(?:/[^/\n]+\.slice)+/([^/\n]+)\.service$", _read(pid, "cgroup"))
+    return match[1] if match else ""
+
+
+def deleted_code(pid: int) -> set[str]:
+    """Paths of the binaries and libraries that a process runs, and that were replaced or deleted since."""
+    paths = re.findall(r"(?m)^\S+ ..x. \S+ \S+ \d+ +(/.+) \(deleted\)$", _read(pid, "maps"))
+    # The kernel may show the temporary name that dpkg or rpm gave the file.
+    return {re.sub(r"(\.dpkg-\w+|;[0-9a-f]+)$", "", path) for path in paths}
+
+
+def _read(pid: int, file: str) -> str:
+    try:
+        with open(f"/proc/{pid}/{file}", encoding="utf-8", errors="replace") as stream:
+            return stream.read()
     except OSError:
         return ""
 

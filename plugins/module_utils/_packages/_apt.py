@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _locks, _model
 
 SECONDS = 1800
 INDEX = "Packages"
@@ -56,7 +56,6 @@ Dir::Etc::sourcelist "{work}/sources.list";
 Dir::Etc::sourceparts "{work}/lists/partial";
 // The user _apt cannot read the temporary directory, and there is no network to protect from.
 APT::Sandbox::User "root";
-DPkg::Lock::Timeout "300";
 DPkg::Options {{ "--force-confdef"; "--force-confold"; }};
 """
 
@@ -88,9 +87,7 @@ def plan(names: Sequence[str], *, repository: Path, work: Path) -> list[_model.C
 
 def install(names: Sequence[str], *, repository: Path, work: Path) -> None:  # noqa: ARG001 - the same interface as for dnf
     """Apply the plan that was made in this directory."""
-    # needrestart would restart the services whose libraries were upgraded.
-    environment = {"DEBIAN_FRONTEND": "noninteractive", "APT_LISTCHANGES_FRONTEND": "none", "NEEDRESTART_SUSPEND": "1"}
-    _host.run([*_command(work), "install", *names], stdin=b"", timeout=SECONDS, environment=environment)
+    _host.run([*_command(work), "install", *names], stdin=b"", timeout=SECONDS, environment=_locks.APT_ENVIRONMENT)
 
 
 def _prepare(work: Path, settings: str, **values: str) -> None:

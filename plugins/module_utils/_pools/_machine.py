@@ -22,6 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _apply, _observe, _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _network, _platform, _system, _units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _locks
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _credentials, _model, _request
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _host_reset, _reset_plan
 
@@ -57,7 +58,7 @@ def install_packages(definition: Definition) -> None:
     if missing:
         _host.say(f"Installing {', '.join(missing)}.")
         for words in (*([["update"]] if manager == "apt-get" else []), ["install", "-y", *missing]):
-            _host.run([manager, *words], timeout=PACKAGE_SECONDS, environment={"DEBIAN_FRONTEND": "noninteractive"})
+            _locks.run([manager, *words], timeout=PACKAGE_SECONDS, report=_host.say)
 
 
 def write(path: str, content: bytes, *, mode: str = "0644") -> None:

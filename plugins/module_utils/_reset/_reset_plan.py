@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 RUNTIMES = tuple(reversed(_component_table.of_role("container_runtime")))
 """Components of container runtimes, in the order in which they are stopped: each before those that it needs."""
 
-NODE_COMPONENTS = frozenset({*RUNTIMES, *_component_table.of_pod_network(), *_component_table.tables(), "kube-proxy", "kubelet"})
+NODE_COMPONENTS = frozenset({*RUNTIMES, *_component_table.with_packet_rules(), "kubelet"})
 """Components that leave more than files on a host: processes, mounts, network interfaces, and packet filter rules."""
 
 RUNTIME_DIRECTORIES = (

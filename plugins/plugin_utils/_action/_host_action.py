@@ -14,7 +14,7 @@ from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleE
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _executions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _executions, _sudo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 
 INTERPRETER = "ansible_python_interpreter"
@@ -124,9 +124,7 @@ def limit_time(seconds: int) -> Iterator[None]:
         signal.signal(signal.SIGALRM, previous_handler)
 
 
-def run_on_connection(
-    action: ActionBase, work: Callable[[], dict[str, Any]], *, variables: Mapping[str, Any]
-) -> dict[str, Any]:
+def run_on_connection(action: ActionBase, work: Callable[[], dict[str, Any]], *, variables: Mapping[str, Any]) -> dict[str, Any]:
     """Call a function that uses the connection of an action, so that it ends within half a minute if the host dies."""
     if action._connection.transport == "ssh":
         extra_args = action._connection.get_option("ssh_extra_args") or ""
@@ -135,7 +133,7 @@ def run_on_connection(
             # win.
             action._connection.set_option("ssh_extra_args", f"{extra_args} {KEEPALIVES}")
     try:
-        return work()
+        return _sudo.run_with_remedy(work, become=action._connection.become)
     except AnsibleConnectionFailure as error:
         if not variables.get(FAIL_ON_LOST_CONNECTION):
             raise

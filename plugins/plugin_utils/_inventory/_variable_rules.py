@@ -184,6 +184,7 @@ RULES: Mapping[str, Rule] = {
     "masters_ready_timeout": _WAIT,
     "masters_shutdown_delay": _texts("a duration, such as 3s or 1m30s,", _duration.PATTERN),
     "node_answer_timeout": _numbers("a number of seconds", 1),
+    "node_package_lock_timeout": _numbers("a number of seconds", 1),
     "node_clock_skew": _numbers("a number of seconds", 0.1),
     "node_firewall_networks": Rule(
         "an IPv4 network, such as 192.0.2.0/24, or an IPv6 network", lambda value: bool(network(value) or ipv6_network(value))

@@ -113,7 +113,10 @@ def _of_fields(kind: Any) -> dict[str, Shape]:
 
 
 SECTIONS = _of_fields(Report)
-ON_REQUEST = {name: SECTIONS[name] for name in ("addons", "dns", "etcd_events", "network", "outdated_pods", "overrides", "runtime_damage")}
+ON_REQUEST = {
+    name: SECTIONS[name]
+    for name in ("addons", "apparmor_denies_signals", "dns", "etcd_events", "network", "outdated_pods", "overrides", "runtime_damage")
+}
 WHOLE = {name: shape for name, shape in SECTIONS.items() if name not in (*ON_REQUEST, "restarts")}
 """Sections that the module host_facts always returns. Other modules return only the sections that they changed."""
 

@@ -197,6 +197,12 @@ CHECKS = (
         "Run `site` with `workers_drain=true`, or `upgrade`.",
     ),
     Check(
+        "apparmor",
+        "Does AppArmor let the processes of a container signal each other?",
+        _processes.find_denied_signals,
+        "Run `site`, then `reboot` with `reboot_all=true`.",
+    ),
+    Check(
         "host_fitness",
         "Do the hosts have free disk space, the right time, and no pending reboot?",
         _upkeep.fitness,

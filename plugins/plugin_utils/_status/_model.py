@@ -85,7 +85,8 @@ class Host:
         versions: version of each running component.
         certificates: the certificates of the collection on this host.
         keys: digest of each file in KEYS, on masters.
-        reboot: whether the host has to be rebooted.
+        reboot: why the host has to be rebooted; empty if it does not.
+        denies_signals: whether AppArmor denies signals between the processes of a container.
         clock_skew: seconds that its clock is ahead.
         free: free bytes of its fullest disk.
         snapshot: time of the newest snapshot that its timer has saved, in seconds since the epoch; 0 if there is none.
@@ -118,7 +119,8 @@ class Host:
     versions: Mapping[str, str] = dataclasses.field(default_factory=dict)
     certificates: tuple[Certificate, ...] = ()
     keys: Mapping[str, str] = dataclasses.field(default_factory=dict)
-    reboot: bool = False
+    reboot: tuple[str, ...] = ()
+    denies_signals: bool = False
     clock_skew: float = 0.0
     free: float = math.inf
     snapshot: float = 0.0
@@ -401,7 +403,8 @@ def host(result: Any, *, login: str, wanted: _cluster_topology.Host, plugin: str
         versions={name: version for name, version in _upgrade.running_versions(observation).items() if name in _upgrade.PACKAGES},
         certificates=tuple(_certificate(path, entry["pem"]) for path, entry in sorted(observation["certificates"].items())),
         keys={key: file["digest"] for path, key in KEYS.items() if (file := files.get(path))},
-        reboot=bool(observation["reboot"] and observation["reboot"]["reasons"]),
+        reboot=tuple(map(text, observation["reboot"]["reasons"])) if observation["reboot"] else (),
+        denies_signals=bool(observation.get("apparmor_denies_signals")),
         clock_skew=observation.get("clock_skew", 0.0),
         free=min([*observation["space"].values(), *(one["free"] for one in (etcd, events) if one)], default=math.inf),
         snapshot=newest_snapshot([etcd.get("snapshot")] if etcd else []),

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
@@ -29,6 +30,14 @@ def overrides(facts: Facts) -> Iterator[Finding]:
 def deviations(facts: Facts) -> Iterator[Finding]:
     for (component, what), names in grouped((one, name) for name, host in facts.hosts.items() for one in host.deviations).items():
         yield Finding(WARNING, HOSTS, f"{component} on {show_hosts(names)} needs a restart: {what}", playbook(facts, "site"), names)
+
+
+def find_denied_signals(facts: Facts) -> Iterator[Finding]:
+    names = tuple(name for name, host in facts.hosts.items() if host.denies_signals)
+    if names:
+        what = f"AppArmor denies signals within containers on {show_hosts(names)}, see docs/hosts.md#apparmor"
+        reboot = playbook(facts, "reboot", "-e reboot_all=true", "--limit", shlex.quote(",".join(names)))
+        yield Finding(WARNING, NODES, what, f"{playbook(facts, 'site')} && {reboot}", names)
 
 
 def outdated_pods(facts: Facts) -> Iterator[Finding]:

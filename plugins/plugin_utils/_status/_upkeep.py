@@ -180,8 +180,9 @@ def fitness(facts: Facts) -> Iterator[Finding]:
     for what, (names, command) in problems.items():
         if names:
             yield Finding(WARNING, HOSTS, f"{what} {show_hosts(names)}", ssh(facts, names, command), tuple(names))
-    if pending := tuple(name for name, host in observed.items() if host.reboot):
-        yield Finding(WARNING, HOSTS, f"a reboot is pending on {show_hosts(pending)}", playbook(facts, "reboot"), pending)
+    for reasons, pending in grouped((host.reboot, name) for name, host in observed.items() if host.reboot).items():
+        what = f"a reboot is pending on {show_hosts(pending)}: {'; '.join(reasons)}"
+        yield Finding(WARNING, HOSTS, what, playbook(facts, "reboot"), pending)
 
 
 def room(facts: Facts) -> Iterator[Finding]:

@@ -11,6 +11,9 @@ node_packages:
 # Whether missing packages come from the bundle, if artifacts_bundle names one that has packages. Otherwise the host uses its own sources.
 node_packages_from_bundle: true
 
+# Seconds to wait while another process, such as an automatic update, holds a lock of the package manager.
+node_package_lock_timeout: 1800
+
 # Networks of the hosts, such as [192.0.2.0/24]. If a host runs firewalld or ufw, it accepts all connections from these networks and from pods.
 # With [], your own rules have to allow these connections.
 node_firewall_networks: null

@@ -32,6 +32,11 @@ argument_specs:
           - Whether missing packages come from the bundle, if C(artifacts_bundle) names one that has packages. Otherwise the host uses its own sources.
         type: bool
         default: true
+      node_package_lock_timeout:
+        description:
+          - Seconds to wait while another process, such as an automatic update, holds a lock of the package manager.
+        type: int
+        default: 1800
       node_firewall_networks:
         description:
           - Networks of the hosts, such as C([192.0.2.0/24]). If a host runs firewalld or ufw, it accepts all connections from these networks and from pods.

@@ -14,6 +14,8 @@
       name: "{{ __node_lacks.packages }}"
       state: present
       update_cache: true
+  # needrestart would restart services on all hosts at once.
+  environment: {NEEDRESTART_SUSPEND: "1"}
   # In check mode, apt fails on hosts without python3-apt or without package lists.
   when: __node_lacks.packages | length > 0 and not __node_only_compares and not __node_bundled.has_repositories | default(false)
 

@@ -42,7 +42,7 @@ __node_module_components:
 
 __node_setting_components:
   - name: systemd-sysctl
-    files: "{{ [__node_sysctl_file] + ([__node_journald_file] if node_journald_config | quorate.kubernetes.as_mapping else []) }}"
+    files: "{{ [__node_sysctl_file] + __node_distribution_files + ([__node_journald_file] if node_journald_config | quorate.kubernetes.as_mapping else []) }}"
     watch:
       - /etc/modules-load.d/90-kubernetes.conf
   - name: kubernetes-swap-off
@@ -53,6 +53,8 @@ __node_setting_components:
 __node_sysctl_file:
   path: /etc/sysctl.d/99-zz-kubernetes.conf
   template: "{{ node_sysctl_template }}"
+
+__node_distribution_files: "{{ __node_kinds | quorate.kubernetes.distribution_files }}"
 
 # journald has no component of its own, because a node would restart it when the component is new.
 __node_journald_file:

@@ -6,6 +6,8 @@
       name: []
       state: present
       update_cache: true
+  # The module may install python3-apt, after which needrestart would restart services on all hosts at once.
+  environment: {NEEDRESTART_SUSPEND: "1"}
   changed_when: false
   when: reboot_upgrade_packages | bool
 

@@ -5,4 +5,6 @@
     arguments:
       name: "*"
       state: latest
+  # needrestart would restart services before the drain.
+  environment: {NEEDRESTART_SUSPEND: "1"}
   when: reboot_upgrade_packages | bool

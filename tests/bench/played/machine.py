@@ -150,6 +150,9 @@ class Machine:
     def history_info(self, given):
         return {"runs": [json.loads(path.read_text()) for path in sorted(claims.history(self.root).glob("*.json"))[-given["number"] :]]}
 
+    def package_locks_info(self, _given):
+        return {"holders": []}
+
     def units_info(self, _given):
         """C(journal) in its state is that of each unit."""
         journals = {name: self.state.get("journal", f"Started {name}.\n") for name in self.state["components"]}

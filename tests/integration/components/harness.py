@@ -65,7 +65,9 @@ HOST_FACTS: dict[str, Any] = {"name": "Observe the host", "quorate.kubernetes.ho
 class Host:
     """The test host."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, *, inventory: Path = INVENTORY, address: str = ADDRESS) -> None:
+        self._inventory = inventory
+        self._address = address
         self._folder = folder
         self._runs = 0
 
@@ -73,7 +75,7 @@ class Host:
         """Run a playbook with these tasks."""
         self._runs += 1
         playbook, record = self._folder / f"{self._runs}.yml", self._folder / f"{self._runs}.results"
-        playbook.write_text(json.dumps([{"name": "Test", "hosts": "it1", "gather_facts": False, "tasks": tasks}]), encoding="utf-8")
+        playbook.write_text(json.dumps([{"name": "Test", "hosts": "all", "gather_facts": False, "tasks": tasks}]), encoding="utf-8")
         environment = {
             **os.environ,
             "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
@@ -81,7 +83,7 @@ class Host:
             "ANSIBLE_NOCOLOR": "1",
             "RECORD_RESULTS": str(record),
         }
-        words = program("ansible-playbook", "-i", str(INVENTORY), *options, str(playbook))
+        words = program("ansible-playbook", "-i", str(self._inventory), *options, str(playbook))
         done = subprocess.run(
             words, cwd=ROOT, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300, check=False
         )
@@ -100,13 +102,15 @@ class Host:
         assert [again["changed"], again["plan"], again["actions"]] == [False, [], {}]
         return Run(run.code, run.output, (first,))
 
-    def ssh(self, command: str, *, stdin: str = "", check: bool = True) -> str:
+    def ssh(self, command: str, *, stdin: str = "", check: bool = True, timeout: float = 60) -> str:
         """Run a shell command on the host. Return its output."""
         cache = paths.cache()
         options = ["BatchMode=yes", "StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null", "LogLevel=ERROR"]
-        options += ["ControlMaster=auto", "ControlPersist=60s", f"ControlPath={cache.sockets / f'root@{ADDRESS}'}"]
+        options += ["ControlMaster=auto", "ControlPersist=60s", f"ControlPath={cache.sockets / f'root@{self._address}'}"]
         words = ["ssh", "-F", "none", "-i", str(cache.key), *(word for option in options for word in ("-o", option))]
-        done = subprocess.run([*words, f"root@{ADDRESS}", command], input=stdin, capture_output=True, text=True, timeout=60, check=False)
+        done = subprocess.run(
+            [*words, f"root@{self._address}", command], input=stdin, capture_output=True, text=True, timeout=timeout, check=False
+        )
         assert not check or done.returncode == 0, f"{command}: {done.stdout}{done.stderr}"
         return done.stdout.strip()
 

@@ -342,4 +342,11 @@ def test_packages_are_upgraded_behind_the_checks_and_before_the_drain(reboot: Ca
     assert "reboot host (packages will be upgraded)" in run.output
     assert run.reboots == ["m2", "w1"]
     steps = [line for line in run.log[run.log.index("m2: api_servers_info") :] if not line.endswith((": setup", ": find"))]
-    assert steps[:5] == ["m2: api_servers_info", "m2: etcd_quorum restart", "m2: apt", "m2: node drained", "m2: api_servers_info"]
+    assert steps[:6] == [
+        "m2: api_servers_info",
+        "m2: etcd_quorum restart",
+        "m2: package_locks_info",
+        "m2: apt",
+        "m2: node drained",
+        "m2: api_servers_info",
+    ]

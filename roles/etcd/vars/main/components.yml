@@ -24,18 +24,21 @@ __etcd_possible_directories:
 
 __etcd_components: "{{ __etcd_events_components if __etcd_is_events else __etcd_objects_components }}"
 
+__etcd_bootstrap_file:
+  path: /etc/etcd/bootstrap.env
+  template: bootstrap.env.j2
+  mode: "0600"
+  owner: etcd
+  restart: false
+
 __etcd_objects_components:
   - name: etcd
     unit_template: "{{ etcd_unit_template }}"
     user: etcd
     directories: "{{ __etcd_directories }}"
     data_directories: "{{ [__etcd_directory, __etcd_log_directory] | select | list }}"
-    files:
-      - path: /etc/etcd/bootstrap.env
-        template: bootstrap.env.j2
-        mode: "0600"
-        owner: etcd
-        restart: false
+    # On a node, the role node writes the files for the distribution.
+    files: "{{ [__etcd_bootstrap_file] + ([] if 'node' in __etcd_self.kinds else __etcd_self.kinds | quorate.kubernetes.distribution_files) }}"
     watch:
       - /etc/etcd/pki/ca.crt
     ready: &ready

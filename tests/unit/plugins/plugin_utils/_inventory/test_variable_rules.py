@@ -89,6 +89,7 @@ CASES: dict[str, tuple[list[Any], list[Any]]] = {
     "masters_shutdown_delay": (["3s", "1m30s", "1.5s", ".5s", "0", "250ms", "90µs"], ["soon", "", "3", "-3s", "3 s", "3s\n", "3d", None]),
     "cluster_size": ([0, 2000], [-1]),
     "node_answer_timeout": ([1, 300], [0, -1]),
+    "node_package_lock_timeout": ([1, 300], [0, -1]),
     "node_clock_skew": ([0.1, 5.0], [0.0, -1.0, float("nan"), float("inf")]),
     "node_journald_config": (
         [{}, {"SystemMaxUse": "1G", "Compress": False}],

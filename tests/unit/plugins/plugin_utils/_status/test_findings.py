@@ -207,8 +207,12 @@ def test_healthy_cluster_has_no_findings() -> None:
             id="version that cannot be compared",
         ),
         pytest.param(
-            {"hosts": {"w1": {"free": 5e8}, "w2": {"clock_skew": -7.0}, "w3": {"reboot": True}}},
-            ["w hosts: less than 1 GiB is free on a disk of w1", "w hosts: the clock is wrong on w2", "w hosts: a reboot is pending on w3"],
+            {"hosts": {"w1": {"free": 5e8}, "w2": {"clock_skew": -7.0}, "w3": {"reboot": ("new kernel",)}}},
+            [
+                "w hosts: less than 1 GiB is free on a disk of w1",
+                "w hosts: the clock is wrong on w2",
+                "w hosts: a reboot is pending on w3: new kernel",
+            ],
             id="hosts",
         ),
         pytest.param(

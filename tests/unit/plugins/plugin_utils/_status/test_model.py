@@ -116,7 +116,7 @@ def test_observation_of_a_host(timer: str, units: dict[str, str]) -> None:
         versions={"kubelet": "1.37.1"},
         certificates=(_model.Certificate("etcd", 0.0), _model.Certificate("kubelet", 0.0)),
         keys={"encryption": "1"},
-        reboot=True,
+        reboot=("kernel",),
         clock_skew=1.5,
         free=5.0,
         snapshot=1_800_000_000.0,

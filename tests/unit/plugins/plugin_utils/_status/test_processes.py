@@ -37,12 +37,17 @@ SETTINGS = {
             "kubelet on w1, w2 needs a restart: it runs another program than /opt/kubelet",
             "site",
         ),
+        (
+            {"apparmor_denies_signals": ["crio-default"]},
+            "AppArmor denies signals within containers on w1, w2, see docs/hosts.md#apparmor",
+            "reboot_all=true --limit w1,w2",
+        ),
     ],
 )
 def test_hosts_with_one_cause_share_a_warning(sections, what, command):
     observed = {**observations.ordinary(), "components": {}, "files": {}, "certificates": {}, "reboot": None, "space": {}, **sections}
     host = _model.host({"ansible_facts": {"host_observation": observed}}, login="w1", plugin="flannel", wanted={})
-    changes = {name: getattr(host, name) for name in ("outdated_pods", "overrides", "deviations")}
+    changes = {name: getattr(host, name) for name in ("outdated_pods", "overrides", "deviations", "denies_signals")}
     [finding] = _findings.findings(facts(hosts={"w1": changes, "w2": changes}))
     assert (finding.state, finding.what, finding.command.endswith(command)) == ("warning", what, True)
 

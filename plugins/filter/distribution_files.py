@@ -1,0 +1,102 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: distribution_files
+short_description: Define the drop-ins that keep software of the distribution from harming a cluster
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - Returns files for needrestart, AppArmor, C(nftables.service) and systemd-networkd. Writing them restarts nothing.
+  - A host gets them even if it lacks this software, which may be installed later.
+extends_documentation_fragment:
+  - quorate.kubernetes._internal.filter
+positional: _input
+options:
+  _input:
+    description:
+      - The kinds of the host.
+    type: list
+    elements: str
+    required: true
+"""
+
+EXAMPLES = r"""
+files: "{{ ['node', 'worker'] | quorate.kubernetes.distribution_files }}"
+"""
+
+RETURN = r"""
+_value:
+  description: Files of a component, as M(quorate.kubernetes.components) takes them.
+  type: list
+  elements: dict
+"""
+
+from collections.abc import Callable, Collection
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import UNIT_DIRECTORY
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._observe import RECORDS
+
+# The records name exactly the units that the collection runs on this host. A Docker of the user is not among them.
+NEEDRESTART = rf"""# quorate.kubernetes restarts its units one host at a time. Its playbook status names outdated ones.
+for my $name ('pool-agent', map {{ m{{([^/]+)\.json$}} }} glob '{RECORDS}/*.json') {{
+    $nrconf{{override_rc}}{{qr(^\Q$name\E\.service$)}} = 0;
+}}
+"""
+
+# The profiles that containerd, CRI-O and Docker generate include abstractions/base, and have no other way to add a rule.
+# See https://github.com/containerd/containerd/issues/12886.
+APPARMOR = """# With kernel.apparmor_restrict_unprivileged_unconfined, processes of containers get a stacked label.
+# These rules allow for that label what abstractions/base allows for the plain one.
+signal peer=@{profile_name}//&unconfined,
+ptrace (read) peer=@{profile_name}//&unconfined,
+"""
+
+NFTABLES = """# An update of the package restarts this unit, which deletes all rules. These components write theirs again.
+[Service]
+ExecStartPost=-systemctl try-restart --no-block {units}
+"""
+
+NETWORKD = """# An update restarts systemd-networkd, which may delete the routes and routing rules of a CNI.
+[Network]
+ManageForeignRoutes=no
+ManageForeignRoutingPolicyRules=no
+"""
+
+
+def distribution_files(_input: Collection[str]) -> list[dict[str, Any]]:
+    if "node" not in _input:
+        # Another path than on nodes, so that no file has two owners while the host becomes a node.
+        return [_define_file("/etc/needrestart/conf.d/90-quorate-etcd.conf", NEEDRESTART)]
+    files = [
+        _define_file("/etc/needrestart/conf.d/90-quorate.conf", NEEDRESTART),
+        _define_file("/etc/apparmor.d/abstractions/base.d/quorate", APPARMOR),
+    ]
+    if units := _list_units_with_rules(_input):
+        drop_in = NFTABLES.format(units=" ".join(units))
+        files.append(_define_file(f"{UNIT_DIRECTORY}/nftables.service.d/90-quorate.conf", drop_in))
+    # flannel has no routing rules, and systemd-networkd does not manage its tunnel.
+    if _component_table.OWN_NETWORK in _input:
+        files.append(_define_file("/etc/systemd/networkd.conf.d/90-quorate.conf", NETWORKD))
+    return files
+
+
+def _define_file(path: str, content: str) -> dict[str, Any]:
+    return {"path": path, "content": content, "restart": False}
+
+
+def _list_units_with_rules(kinds: Collection[str]) -> list[str]:
+    with_rules = _component_table.with_packet_rules()
+    return [f"{name}.service" for name in _component_table.on_host(kinds) if name in with_rules]
+
+
+class FilterModule:
+    """The filter distribution_files."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        return {"distribution_files": distribution_files}

@@ -1,0 +1,57 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the base class of the actions that use the package manager of a host."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import HostError
+from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _locks
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import one_line
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _executions, _host_action
+
+MODULE = "quorate.kubernetes.package_locks_info"
+TIMEOUT_VARIABLE = "node_package_lock_timeout"
+MAX_HOLDERS = 5
+
+
+class PackageAction(_host_action.HostAction):
+    """Waits for automatic updates, and prints what it waits for."""
+
+    def run_when_unlocked(self, work: Callable[[], dict[str, Any]], task_vars: dict[str, Any]) -> dict[str, Any]:
+        """The result of some work that needs the locks. It is repeated if another process takes one first."""
+        if self._task.check_mode:
+            return work()
+        result: dict[str, Any] = {}
+        for _attempt in range(_locks.ATTEMPTS):
+            self._wait_for_locks(task_vars)
+            result = work()
+            errors = f"{result.get('msg')} {result.get('stderr')}"
+            if not (result.get("failed") and _locks.LOCK_ERROR.search(errors)):
+                break
+        return result
+
+    def _wait_for_locks(self, task_vars: dict[str, Any]) -> None:
+        def watch(seconds: float) -> list[str]:
+            if seconds:
+                _host_action.count_execution(self, kind=_executions.REPEAT, name=MODULE)
+            answer = self._execute_module(MODULE, module_args={"wait": seconds}, task_vars=task_vars)
+            if answer.get("failed"):
+                cause = one_line(str(answer.get("msg")))
+                raise _base.Refused(f"Reading the locks of the package manager failed: {cause}")
+            holders = answer.get("holders")
+            if not isinstance(holders, list):
+                return []
+            return [one_line(str(holder)) for holder in holders[:MAX_HOLDERS]]
+
+        def report(line: str) -> None:
+            self._display.display(f"{self.notes.task.host}: {line}")
+
+        timeout = float(self._templar.template(task_vars.get(TIMEOUT_VARIABLE, _locks.TIMEOUT)))
+        try:
+            _locks.wait(timeout=timeout, report=report, watch=watch)
+        except HostError as error:
+            raise _base.Refused(f"{error} To wait longer, raise {TIMEOUT_VARIABLE}.") from error
