@@ -38,12 +38,12 @@ argument_specs:
       workers_reserve_resources:
         description:
           - Whether kubelet keeps memory, CPU and process IDs from pods, by the size and the roles of its host. See docs/resources.md.
-          - By default V(true), unless C(pki/scale.json) lacks C(node_protection).
+          - By default V(true) in a new cluster, and V(false) in one that was adopted or built by an earlier version.
         type: bool
       workers_graceful_shutdown:
         description:
           - Whether pods get 30 seconds to stop when their host shuts down.
-          - By default V(true), unless C(pki/scale.json) lacks C(node_protection).
+          - By default V(true) in a new cluster, and V(false) in one that was adopted or built by an earlier version.
         type: bool
       workers_system_slice_template:
         description:
