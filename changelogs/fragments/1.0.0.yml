@@ -17,6 +17,7 @@ major_changes:
   - Applications - local volumes, LoadBalancer addresses, Gateway API and Ingress are built in. The inventory can name your own add-ons and Helm charts.
   - Hosts - playbooks add, reboot, remove, expel and reset hosts, and replace dead etcd members.
   - Automatic updates - needrestart restarts no component. ``status`` names those with replaced libraries, and ``reboot`` reboots their hosts.
+  - Schemas - flags, feature gates and the configuration of kubelet, kube-proxy and the scheduler are checked against upstream's schemas.
   - Upgrades - a cluster keeps its versions until you run ``upgrade``. ``pin`` adds the checksums of a new version.
   - Certificates - playbooks renew certificates, and rotate CAs and keys.
   - Backups - ``backup`` saves etcd and the keys, also to a bucket. ``drill`` tests a backup, and ``restore`` restores it. New clusters save daily snapshots.

@@ -16,6 +16,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import scalar
 
 GRACE_PERIODS = {"shutdownGracePeriod": "30s", "shutdownGracePeriodCriticalPods": "10s"}
@@ -26,6 +27,7 @@ def build_settings(
     reservation: Mapping[str, str], *, graceful_shutdown: bool, config: Mapping[str, Any], flags: Mapping[str, Any]
 ) -> dict[str, Any]:
     """Build the part of a KubeletConfiguration that the user's configuration is merged over."""
+    flags = _go_flags.normalize(flags)
     settings: dict[str, Any] = {}
     # kubelet adds all reservations up, and does not start if they exceed the host.
     reserved_by_user = find_reserved(config=config, flags=flags)
@@ -39,6 +41,7 @@ def build_settings(
 
 def find_reserved(*, config: Mapping[str, Any], flags: Mapping[str, Any]) -> set[str]:
     """The names of the resources that the user reserves."""
+    flags = _go_flags.normalize(flags)
     values = [config.get("kubeReserved"), config.get("systemReserved"), flags.get("kube-reserved"), flags.get("system-reserved")]
     resources = set(re.findall(r"([\w-]+)=", scalar(values)))
     if config.get("reservedSystemCPUs") or "reserved-cpus" in flags:
