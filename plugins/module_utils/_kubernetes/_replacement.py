@@ -44,8 +44,8 @@ def find_stuck_fields(error: _client.KubernetesError, *, kind: str) -> list[str]
 
 
 def _is_stuck(message: str, *, kind: str) -> bool:
-    # Server-side apply keeps the type and the ports that somebody else has set, and these may exclude the wanted ones.
-    if kind == "Service" and re.search(r"^Duplicate value|for ExternalName services", message):
+    # Server-side apply keeps the type, ports and IP families of somebody else, which may exclude the wanted ones.
+    if kind == "Service" and re.search(r"^Duplicate value|for ExternalName services|not configured for dual-stack", message):
         return True
     return bool(_IMMUTABLE.search(message))
 

@@ -49,7 +49,7 @@ class Objects:
     def __init__(self, client):
         self.client = client
         self.name = f"replace-{uuid.uuid4().hex[:8]}"
-        self.namespace = manifest("v1", "Namespace", metadata={"name": self.name})
+        self.namespace = manifest("v1", "Namespace", metadata={"name": self.name, "labels": {"app": "web"}})
         client.apply(_client.NAMESPACES.path(name=self.name), self.namespace, manager="quorate")
         self.path = None
 
